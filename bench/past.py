@@ -24,7 +24,7 @@ from suyton.adapters.persistence.queries.nomination_queries import Facet
 from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.calendar import end_of_day
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
-from suyton.domain.nomination.state import apply_nomination_act
+from suyton.domain.nomination.transitions import apply_nomination_act
 from suyton.domain.procedure import Act
 from tests.factories.blanks import FLAG, blank_nomination
 from tests.factories.postgres_cluster import QUICK, running_cluster

@@ -4,7 +4,7 @@ from dataclasses import replace
 from typing import TypeVar
 
 from suyton.adapters.persistence.case_queries import CaseQueries
-from suyton.domain.nomination.annulled_votes import ANNULMENT_HISTORY_TAGS, mark_annulled_lines
+from suyton.domain.nomination.history.annulled_votes import ANNULMENT_HISTORY_TAGS, mark_annulled_lines
 from suyton.domain.round.state import BlocRound
 from suyton.domain.sitting.state import Sitting
 

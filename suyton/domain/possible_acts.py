@@ -24,8 +24,8 @@ from suyton.domain.nomination import requests as of_nomination
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.request import LookedUp, Request, map_field_markers, map_input_field_types
 from suyton.domain.round import requests as of_round
-from suyton.domain.round import score_sheet_requests
 from suyton.domain.round.paper_vote import list_possible_rows, list_replaceable_counts
+from suyton.domain.round.requests import score_sheets
 from suyton.domain.round.score_table import FinalScore, FinalSheet
 from suyton.domain.round.state import BlocRound
 from suyton.domain.rules.rulebook import Rulebook
@@ -38,7 +38,7 @@ REQUESTS_BY_CASE: Mapping[type, tuple[type[Request[Any]], ...]] = {
     Nomination: tuple(
         request_type for request_type in of_nomination.REQUESTS if request_type is not of_nomination.Propose
     ),
-    BlocRound: (*of_round.REQUESTS, *score_sheet_requests.SHEET_REQUESTS),
+    BlocRound: (*of_round.REQUESTS, *score_sheets.SHEET_REQUESTS),
     Sitting: of_sitting.REQUESTS,
     Decision: of_decision.REQUESTS,
 }
@@ -187,7 +187,7 @@ class Trial:
                 return [round_.leader_unit_id]
             case "table_version":
                 return [round_.table.version if round_.table else 0]
-            case "finals" if kind is score_sheet_requests.AdoptSheets:
+            case "finals" if kind is score_sheets.AdoptSheets:
                 return [tuple(FinalSheet(unit_id, (), _TEXT) for unit_id in unit_ids)]
             case "finals":
                 return [tuple(FinalScore(unit_id, Decimal(0), _TEXT) for unit_id in unit_ids)]

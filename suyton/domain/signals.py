@@ -8,8 +8,7 @@ from dataclasses import dataclass, replace
 from enum import StrEnum
 from typing import Generic
 
-from suyton.domain.nomination import incidents
-from suyton.domain.nomination.list_acts import PLACING_ACTS, AddressedAct, ListAct
+from suyton.domain.nomination.list_acts import AddressedAct, ListAct
 from suyton.domain.nomination.procedure import PROCEDURE, NominationStage
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.procedure import StateT
@@ -87,7 +86,7 @@ def address_to_nominations(acts: Iterable[AddressedAct]) -> Iterator[Message]:
         yield Message(act.source, f"nomination:{nomination_id}", replace(act, is_stored=True, starts_clock=True))
 
 
-def find_holding_chain(nomination: Nomination) -> str | None:
+def find_chain_that_lists(nomination: Nomination) -> str | None:
     """Return the audit chain of the ballot's round, the sitting or the decision that lists a nomination, if any."""
     return {
         NominationStage.IN_BALLOT: f"round:{nomination.round_id}",
@@ -99,32 +98,11 @@ def find_holding_chain(nomination: Nomination) -> str | None:
 def find_awaited_chain(nomination: Nomination) -> str:
     """Return the audit chain of the round, sitting or decision that the nomination is waiting for, or "".
 
-    Unlike `find_holding_chain`, this also returns the round before and after its ballot.
+    Unlike `find_chain_that_lists`, this also returns the round before and after its ballot.
     """
     if nomination.stage in {NominationStage.IN_BLOC, NominationStage.AWAITING_FRESH_BALLOT, NominationStage.ACCLAIMED}:
         return f"round:{nomination.round_id}"
-    return find_holding_chain(nomination) or ""
-
-
-def build_withdrawal(nomination: Nomination, list_chain: str, occasion: str) -> Message:
-    """Build the message that tells a list to leave a nomination out; ``occasion`` makes its key unique."""
-    reason = nomination.reason or incidents.NO_LONGER_THERE
-    key = f"{nomination.chain}:{occasion}"
-    return Message(nomination.chain, list_chain, NominationWithdrawn(nomination.id, reason, key, is_stored=True))
-
-
-def list_messages_of_nomination(before: Nomination, after: Nomination) -> Iterator[Message]:
-    """Yield the message that tells a round or sitting of a withdrawal. A draft decision is asked beforehand instead."""
-    holder = find_holding_chain(before)
-    if holder and after.stage is NominationStage.WITHDRAWN and before.stage is not NominationStage.IN_SIGNING:
-        yield build_withdrawal(after, holder, str(after.revision))
-
-
-def find_reply_to_refused_act(nomination: Nomination, refused: ListAct) -> Message | None:
-    """Return a withdrawal message for a list whose act to add this nomination was refused; None for other acts."""
-    if refused.act in PLACING_ACTS and find_holding_chain(nomination) != refused.source:
-        return build_withdrawal(nomination, refused.source, refused.key)
-    return None
+    return find_chain_that_lists(nomination) or ""
 
 
 def build_strike_key(act_key: str) -> str:

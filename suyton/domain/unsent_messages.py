@@ -7,19 +7,19 @@ missing. A message that repeats a recorded act is dropped by its key.
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 
-from suyton.domain.decision import outgoing_signals as decision_outcomes
+from suyton.domain.decision import outgoing_signals as decision_signals
 from suyton.domain.decision.procedure import DecisionAct, DecisionStage
 from suyton.domain.decision.state import Decision
 from suyton.domain.nomination.list_acts import AddressedAct, ListAct
 from suyton.domain.nomination.procedure import IN_ROUND_STAGES, NominationStage
 from suyton.domain.nomination.state import Nomination
-from suyton.domain.round import outgoing_signals as round_outcomes
+from suyton.domain.round import outgoing_signals as round_signals
 from suyton.domain.round.ballot import SlateExclusion, find_ballot_exclusion_reason
 from suyton.domain.round.procedure import RoundStage
 from suyton.domain.round.state import BlocRound, list_unwithdrawn_candidates
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.signals import ListChange
-from suyton.domain.sitting import outgoing_signals as sitting_outcomes
+from suyton.domain.sitting import outgoing_signals as sitting_signals
 from suyton.domain.sitting.procedure import COUNTED_STAGES, SittingStage
 from suyton.domain.sitting.state import Aside, Sitting
 
@@ -34,7 +34,7 @@ def list_unsent_acts_of_round(
     is_voting = round_.stage is RoundStage.BALLOTING
     tally = round_.tally
     candidate_ids = _find_candidate_ids(round_)
-    result_acts_by_id = dict(round_outcomes.list_acts_on_count(round_, tally)) if tally and not is_voting else {}
+    result_acts_by_id = dict(round_signals.list_acts_on_count(round_, tally)) if tally and not is_voting else {}
     if is_voting:
         # A nomination that changed after the opening got its opening act. Skip it, unless it is still in a ballot.
         nominations = [
@@ -56,14 +56,14 @@ def list_unsent_acts_of_round(
             if not is_already_delivered:
                 yield case.id, result_act
         elif is_in_ballot and not is_candidate:
-            yield case.id, round_outcomes.build_called_off_act(round_)
+            yield case.id, round_signals.build_called_off_act(round_)
         elif is_first_ballot_open and rulebook and not is_candidate:
             yield from _list_acts_for_non_candidate(round_, case, rulebook)
 
     if round_.is_closed:
         # A returned dossier counts at the stage at which it will resume.
         waiting_cases = [case for case in nominations if (case.returned_from or case.stage) in IN_ROUND_STAGES]
-        yield from round_outcomes.list_acts_on_report(round_, waiting_cases)
+        yield from round_signals.list_acts_on_report(round_, waiting_cases)
 
 
 def _find_candidate_ids(round_: BlocRound) -> set[str]:
@@ -80,7 +80,7 @@ def _list_acts_for_non_candidate(round_: BlocRound, case: Nomination, rulebook: 
     """Yield the acts that the ballot's opening sends to a nomination that is not on it."""
     is_excluded = find_ballot_exclusion_reason(round_, case, rulebook) is SlateExclusion.NOT_TOP_SCORER
     round_without_slate = replace(round_, slate=(), excluded=(case.id,) if is_excluded else ())
-    yield from round_outcomes.list_acts_on_ballot_opening(round_without_slate, [case])
+    yield from round_signals.list_acts_on_ballot_opening(round_without_slate, [case])
 
 
 def _find_act_adding_to_ballot(round_: BlocRound, candidate: Nomination) -> ListAct | None:
@@ -91,7 +91,7 @@ def _find_act_adding_to_ballot(round_: BlocRound, candidate: Nomination) -> List
         return None
     elif round_.tally and round_.tally.quorum_met and not (round_.second and round_.second.is_fresh):
         return None  # it has complained about the ballot that was counted
-    return dict(round_outcomes.list_acts_on_ballot_opening(round_, [candidate])).get(candidate.id)
+    return dict(round_signals.list_acts_on_ballot_opening(round_, [candidate])).get(candidate.id)
 
 
 def list_unsent_acts_of_sitting(sitting: Sitting, reserved: Sequence[Nomination]) -> Iterator[AddressedAct]:
@@ -99,8 +99,8 @@ def list_unsent_acts_of_sitting(sitting: Sitting, reserved: Sequence[Nomination]
     reserved_ids = [case.id for case in reserved]
     listed_ids = {item.nomination_id for item in sitting.all_items}
     waiting_ids = (case.id for case in reserved if case.stage is NominationStage.AWAITING_COUNCIL)
-    acts = [*sitting_outcomes.list_acts_on_listing(sitting, waiting_ids)]
-    acts += sitting_outcomes.list_acts_on_undone_listing(
+    acts = [*sitting_signals.list_acts_on_listing(sitting, waiting_ids)]
+    acts += sitting_signals.list_acts_on_undone_listing(
         sitting, (case_id for case_id in reserved_ids if case_id not in listed_ids)
     )
 
@@ -109,14 +109,14 @@ def list_unsent_acts_of_sitting(sitting: Sitting, reserved: Sequence[Nomination]
         replace(aside_item, way=Aside.PUT_OFF) if aside_item.way is Aside.WITHDRAWN else aside_item
         for aside_item in sitting.set_aside
     )
-    acts += sitting_outcomes.list_acts_on_set_aside(sitting, set_aside_items)
+    acts += sitting_signals.list_acts_on_set_aside(sitting, set_aside_items)
 
     if sitting.stage is SittingStage.CANCELLED:
-        acts += sitting_outcomes.list_acts_on_cancellation(sitting, sitting.reason)
+        acts += sitting_signals.list_acts_on_cancellation(sitting, sitting.reason)
     elif sitting.tally and sitting.stage in COUNTED_STAGES:
-        acts += sitting_outcomes.list_acts_on_count(sitting, sitting.tally)
+        acts += sitting_signals.list_acts_on_count(sitting, sitting.tally)
     elif sitting.postponed_in_revision == sitting.revision:
-        acts += sitting_outcomes.list_acts_on_postponement(sitting, sitting.reason)
+        acts += sitting_signals.list_acts_on_postponement(sitting, sitting.reason)
     return ((case_id, act) for case_id, act in acts if case_id in reserved_ids)
 
 
@@ -124,22 +124,22 @@ def list_unsent_acts_of_decision(decision: Decision, reserved: Sequence[Nominati
     """Yield the acts that a decision may not have delivered. Idempotency keys identify any that were delivered."""
     reserved_ids = {case.id for case in reserved}
     recipient_ids = {recipient.nomination_id for recipient in decision.current_recipients}
-    yield from decision_outcomes.list_acts_on_annulment(decision)
+    yield from decision_signals.list_acts_on_annulment(decision)
 
     # Undo the strikes, because a recipient who was struck later was also sent the act of drafting.
     first_draft = replace(
         decision, recipients=tuple(replace(recipient, struck="") for recipient in decision.recipients)
     )
-    acts = [*decision_outcomes.list_acts_on_drafting(first_draft), *decision_outcomes.list_acts_on_strike(decision)]
+    acts = [*decision_signals.list_acts_on_drafting(first_draft), *decision_signals.list_acts_on_strike(decision)]
     ids_struck_by_signer = {recipient.nomination_id for recipient in decision.recipients if recipient.struck_by_signer}
-    release_act = decision_outcomes.build_release_act(decision, f"{decision.chain}:released")
+    release_act = decision_signals.build_release_act(decision, f"{decision.chain}:released")
     acts += ((case_id, release_act) for case_id in sorted(reserved_ids - recipient_ids - ids_struck_by_signer))
     if decision.stage is DecisionStage.SENT_BACK:
-        acts += decision_outcomes.list_acts_on_send_back(decision)
+        acts += decision_signals.list_acts_on_send_back(decision)
     yield from ((case_id, act) for case_id, act in acts if case_id in reserved_ids)
 
     if decision.stage is DecisionStage.ISSUED:
-        for batch in decision_outcomes.derive_signals(ListChange(DecisionAct.ISSUE, decision, decision)):
+        for batch in decision_signals.derive_signals(ListChange(DecisionAct.ISSUE, decision, decision)):
             yield from ((case_id, act) for case_id, act in batch.acts if batch.reopens or case_id in reserved_ids)
 
 

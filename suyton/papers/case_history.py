@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 
 from suyton.domain.audit import Entry
 from suyton.domain.calendar import HANOI
-from suyton.domain.nomination.dossier_versions import list_rewordings
+from suyton.domain.nomination.history.dossier_versions import list_rewordings
 from suyton.papers.issuing_office import IssuingOffice
 from suyton.papers.phrases import Content
 

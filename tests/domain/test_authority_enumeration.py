@@ -10,9 +10,9 @@ import pytest
 from suyton.domain.authority import BLOC_ROLES, SYSTEM_ACTOR, Actor, Appointment, Role
 from suyton.domain.errors import NotAuthorised, ReasonMissing, WrongStage
 from suyton.domain.nomination import procedure as nomination_procedure
-from suyton.domain.nomination import state as nomination_state
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.requests import Refuse
+from suyton.domain.nomination.state import build_role_scopes
 from tests.domain import cases
 from tests.domain.authority_table import TABLES
 from tests.domain.case_types import CASE_TYPES
@@ -144,7 +144,7 @@ def test_an_officer_with_several_roles_acts_in_the_one_that_fits_the_stage():
             Appointment(Role.BLOC_LEADER, cases.BLOC, NOW - DAY),
         ),
     )
-    scopes = nomination_state.build_role_scopes(cases.build_nomination())
+    scopes = build_role_scopes(cases.build_nomination())
     for stage, role in (
         (NominationStage.IN_BLOC, Role.BLOC_LEADER),
         (NominationStage.IN_APPRAISAL, Role.STANDING_OFFICER),

@@ -7,7 +7,7 @@ import pytest
 
 from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.ballot.ballot import LineResult
-from suyton.domain.decision import outgoing_signals as decision_outcomes
+from suyton.domain.decision import outgoing_signals as decision_signals
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.nomination.incidents import Hold, HoldCause, Outcome
 from suyton.domain.nomination.list_acts import AddressedAct
@@ -15,9 +15,9 @@ from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.signalled_acts import record_act_from_other_case
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.procedure import Step
-from suyton.domain.round import outgoing_signals as round_outcomes
+from suyton.domain.round import outgoing_signals as round_signals
 from suyton.domain.round.procedure import RoundStage
-from suyton.domain.sitting import outgoing_signals as sitting_outcomes
+from suyton.domain.sitting import outgoing_signals as sitting_signals
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.state import Aside, SetAside
 from suyton.wording import Wording
@@ -68,7 +68,7 @@ def check_named(step: Step[Nomination], outcome: Outcome, stage: NominationStage
     ],
 )
 def test_a_blocs_count_says_by_code_what_it_came_to(result, outcome, stage):
-    words = round_outcomes.list_acts_on_count(COUNTED_ROUND, build_one_line_tally(result))
+    words = round_signals.list_acts_on_count(COUNTED_ROUND, build_one_line_tally(result))
     check_named(apply_only_signal(build_nomination(S.IN_BALLOT), words), outcome, stage)
 
 
@@ -82,20 +82,20 @@ def test_a_blocs_count_says_by_code_what_it_came_to(result, outcome, stage):
     ],
 )
 def test_a_councils_count_says_by_code_what_it_came_to(result, outcome, stage):
-    words = sitting_outcomes.list_acts_on_count(CONCLUDED_SITTING, build_one_line_tally(result))
+    words = sitting_signals.list_acts_on_count(CONCLUDED_SITTING, build_one_line_tally(result))
     check_named(apply_only_signal(LISTED, words), outcome, stage)
 
 
 def test_a_nomination_that_wins_after_a_tie_loses_the_outcome_tied():
     carried = build_one_line_tally(LineResult.CARRIED)
     tied = replace(build_nomination(S.IN_BALLOT), outcome=Outcome.TIE_OPEN.value)
-    assert apply_only_signal(tied, round_outcomes.list_acts_on_count(COUNTED_ROUND, carried)).state.outcome == ""
+    assert apply_only_signal(tied, round_signals.list_acts_on_count(COUNTED_ROUND, carried)).state.outcome == ""
     tied = replace(LISTED, outcome=Outcome.TIE_OPEN.value)
-    assert apply_only_signal(tied, sitting_outcomes.list_acts_on_count(CONCLUDED_SITTING, carried)).state.outcome == ""
+    assert apply_only_signal(tied, sitting_signals.list_acts_on_count(CONCLUDED_SITTING, carried)).state.outcome == ""
 
 
 def test_a_unit_that_may_not_stand_is_notified_that_it_does_not_lead_the_bloc():
-    words = round_outcomes.list_acts_on_ballot_opening(
+    words = round_signals.list_acts_on_ballot_opening(
         replace(COUNTED_ROUND, slate=(), excluded=(build_nomination().id,)), [build_nomination(S.IN_BLOC)]
     )
     check_named(apply_only_signal(build_nomination(S.IN_BLOC), words), Outcome.NOT_TOP_SCORER, S.NOT_ACCLAIMED)
@@ -104,9 +104,9 @@ def test_a_unit_that_may_not_stand_is_notified_that_it_does_not_lead_the_bloc():
 def test_a_unit_whose_nomination_is_held_when_the_bloc_reports_is_notified():
     hold = Hold("h1", HoldCause.INSPECTION, NOW, "Đang thanh tra")
     held = replace(build_nomination(S.IN_BLOC), holds=(hold,))
-    words = round_outcomes.list_acts_on_report(COUNTED_ROUND, [held])
+    words = round_signals.list_acts_on_report(COUNTED_ROUND, [held])
     check_named(apply_only_signal(held, words), Outcome.HELD_AT_REPORT, S.NOT_ACCLAIMED)
-    words = round_outcomes.list_acts_on_report(COUNTED_ROUND, [build_nomination(S.IN_BLOC)])
+    words = round_signals.list_acts_on_report(COUNTED_ROUND, [build_nomination(S.IN_BLOC)])
     check_named(apply_only_signal(build_nomination(S.IN_BLOC), words), Outcome.NOT_ACCLAIMED, S.NOT_ACCLAIMED)
 
 
@@ -115,7 +115,7 @@ def test_a_unit_whose_nomination_is_held_when_the_bloc_reports_is_notified():
 )
 def test_a_report_never_ends_a_nomination_that_won_the_ballot(winner):
     """It may have missed the count's signals, or be in appraisal while the bloc reports a fresh ballot."""
-    ((_, sent),) = round_outcomes.list_acts_on_report(
+    ((_, sent),) = round_signals.list_acts_on_report(
         replace(COUNTED_ROUND, tally=build_one_line_tally(LineResult.CARRIED)), [winner]
     )
     assert sent.act == "report"
@@ -124,15 +124,15 @@ def test_a_report_never_ends_a_nomination_that_won_the_ballot(winner):
 def test_a_loser_that_missed_the_count_ends_with_its_result():
     counted = replace(COUNTED_ROUND, tally=build_one_line_tally(LineResult.OVER_QUOTA))
     loser = build_nomination(S.IN_BLOC)
-    signals = round_outcomes.list_acts_on_report(counted, [loser])
+    signals = round_signals.list_acts_on_report(counted, [loser])
     check_named(apply_only_signal(loser, signals), Outcome.BLOC_OVER_QUOTA, S.NOT_ACCLAIMED)
 
 
 @pytest.mark.parametrize("reason", ["", "Trùng lịch"])  # a clash of dates
 def test_a_sitting_put_off_is_signalled_each_time(reason):
     once = replace(build_sitting(SittingStage.CONVENED), agenda=(AGENDA_ITEM,), times_postponed=1)
-    ((name, first),) = sitting_outcomes.list_acts_on_postponement(once, reason)
-    ((_, second),) = sitting_outcomes.list_acts_on_postponement(replace(once, times_postponed=2), reason)
+    ((name, first),) = sitting_signals.list_acts_on_postponement(once, reason)
+    ((_, second),) = sitting_signals.list_acts_on_postponement(replace(once, times_postponed=2), reason)
     assert first.key != second.key
     check_named(apply_only_signal(LISTED, [(name, first)]), Outcome.SITTING_PUT_OFF, S.IN_COUNCIL)
 
@@ -148,7 +148,7 @@ def test_a_sitting_put_off_is_signalled_each_time(reason):
 def test_an_item_set_aside_is_notified_how_and_leaves_the_sitting(way, outcome, stage):
     cause = HoldCause.PRESS if way is Aside.HELD else None
     aside = [SetAside(item=AGENDA_ITEM, way=way, reason="Chưa rõ", at=NOW, cause=cause)]
-    step = apply_only_signal(LISTED, sitting_outcomes.list_acts_on_set_aside(build_sitting(SittingStage.VOTING), aside))
+    step = apply_only_signal(LISTED, sitting_signals.list_acts_on_set_aside(build_sitting(SittingStage.VOTING), aside))
     check_named(step, outcome, stage)
     after = step.state
     assert (after.sitting_id, after.reason, after.is_held) == ("", "Chưa rõ", way is Aside.HELD)  # not known
@@ -161,19 +161,19 @@ def test_a_draft_taken_back_releases_its_nominations_with_or_without_a_remark(re
     case = replace(build_nomination(S.IN_SIGNING), decision_id=draft.id)
     named = replace(draft.recipients[0], nomination_id=case.id)
     back = replace(draft, recipients=(named,), reason=remark, is_taken_back=True)
-    step = apply_only_signal(case, decision_outcomes.list_acts_on_send_back(back))
+    step = apply_only_signal(case, decision_signals.list_acts_on_send_back(back))
     assert (step.state.stage, step.state.outcome) == (S.AWAITING_DECISION, Outcome.DRAFT_TAKEN_BACK)
 
 
 @pytest.mark.parametrize(("excluded", "expected"), [((build_nomination().id,), ["not_acclaim"]), ((), [])])
 def test_an_opening_ends_only_those_whom_it_has_excluded(excluded, expected):
     voting = replace(COUNTED_ROUND, stage=RoundStage.BALLOTING, slate=(), excluded=excluded)
-    acts = round_outcomes.list_acts_on_ballot_opening(voting, [build_nomination(S.IN_BLOC)])
+    acts = round_signals.list_acts_on_ballot_opening(voting, [build_nomination(S.IN_BLOC)])
     assert [sent.act for _, sent in acts] == expected
 
 
 def test_a_report_ends_a_nomination_that_has_yet_to_hear_that_its_ballot_was_undone():
-    ((_, sent),) = round_outcomes.list_acts_on_report(
+    ((_, sent),) = round_signals.list_acts_on_report(
         replace(COUNTED_ROUND, tally=None), [build_nomination(S.IN_BALLOT)]
     )
     assert sent.act == "not_acclaim"

@@ -8,7 +8,7 @@ from suyton.domain.authority import Role
 from suyton.domain.errors import ActedOnSince
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.requests import TakeBack
-from suyton.domain.nomination.state import apply_nomination_act
+from suyton.domain.nomination.transitions import apply_nomination_act
 from suyton.domain.procedure import Act
 from suyton.domain.signals import LIST_SIGNALS
 from tests.domain import cases

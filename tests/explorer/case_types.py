@@ -3,17 +3,17 @@
 from collections.abc import Callable
 from dataclasses import dataclass
 
-from suyton.domain.decision import outgoing_signals as decision_outcomes
-from suyton.domain.decision import state as decision_state
+from suyton.domain.decision import outgoing_signals as decision_signals
+from suyton.domain.decision import tasks as decision_tasks
 from suyton.domain.decision.procedure import PROCEDURE as DECISIONS
 from suyton.domain.nomination import tasks as nomination_tasks
 from suyton.domain.nomination.procedure import PROCEDURE as NOMINATIONS
 from suyton.domain.procedure import Procedure
-from suyton.domain.round import outgoing_signals as round_outcomes
-from suyton.domain.round import state as round_state
+from suyton.domain.round import outgoing_signals as round_signals
+from suyton.domain.round import tasks as round_tasks
 from suyton.domain.round.procedure import PROCEDURE as ROUNDS
-from suyton.domain.sitting import outgoing_signals as sitting_outcomes
-from suyton.domain.sitting import sitting
+from suyton.domain.sitting import outgoing_signals as sitting_signals
+from suyton.domain.sitting import tasks as sitting_tasks
 from suyton.domain.sitting.procedure import PROCEDURE as SITTINGS
 
 
@@ -28,9 +28,9 @@ class CaseType:
 
 EXPLORED_CASE_TYPES = {
     "nomination": CaseType(NOMINATIONS, nomination_tasks.list_open_tasks),
-    "round": CaseType(ROUNDS, round_state.list_open_tasks, round_outcomes.derive_signals),
-    "sitting": CaseType(SITTINGS, sitting.list_open_tasks, sitting_outcomes.derive_signals),
-    "decision": CaseType(DECISIONS, decision_state.list_open_tasks, decision_outcomes.derive_signals),
+    "round": CaseType(ROUNDS, round_tasks.list_open_tasks, round_signals.derive_signals),
+    "sitting": CaseType(SITTINGS, sitting_tasks.list_open_tasks, sitting_signals.derive_signals),
+    "decision": CaseType(DECISIONS, decision_tasks.list_open_tasks, decision_signals.derive_signals),
 }
 TRANSITIONS_BY_TAG = {
     (noun, row.tag): row for noun, case_type in EXPLORED_CASE_TYPES.items() for row in case_type.procedure.transitions

@@ -4,8 +4,8 @@ from suyton.domain import errors
 from suyton.domain.decision import annulment, grant_references
 from suyton.domain.decision.procedure import SIGNED_STAGES, DecisionAct
 from suyton.domain.nomination.procedure import NominationAct
-from suyton.domain.round import state as round_state
 from suyton.domain.round import top_rank_awards
+from suyton.domain.round.state import check_may_propose, is_undo_overtaken
 
 
 def check_record(world, record):
@@ -20,11 +20,11 @@ def _check_nomination_record(world, record):
     case = record.after
     round_ = world.cases.get(f"round:{case.round_id}")
     if record.row.act is NominationAct.PROPOSE and round_:
-        round_state.check_may_propose(round_, case.unit_id)
+        check_may_propose(round_, case.unit_id)
     if record.row.act is NominationAct.CLOSE_HOLD and record.before.has_lost_lead and not case.has_lost_lead:
         _check_leads(world, case)
     if record.row.act is NominationAct.TAKE_BACK:
-        if round_ and round_state.is_undo_overtaken(round_, record.before, case):
+        if round_ and is_undo_overtaken(round_, record.before, case):
             raise errors.ActedOnSince()
         if case.is_closed and not record.before.decision_id:
             grant_references.check_undo_keeps_current_number(case, world.list_cases("decision"))

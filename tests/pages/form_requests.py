@@ -14,7 +14,7 @@ from suyton.domain.nomination.requests.main_steps import ProvenFact
 from suyton.domain.request import Request, get_request_name
 from suyton.domain.round import requests as of_round
 from suyton.domain.round.requests import AssignChecks, CrossCheckScore, ExtendBallot, ExtendScoring, SubmitSelfScore
-from suyton.domain.round.score_sheet_requests import AdoptScoreTable, AdoptSheets, CrossCheckSheet, SubmitSelfSheet
+from suyton.domain.round.requests.score_sheets import AdoptScoreTable, AdoptSheets, CrossCheckSheet, SubmitSelfSheet
 from suyton.domain.round.score_table import Check, Criterion, CriterionKind, FinalSheet, SheetLine
 from suyton.domain.rules.award_rules import Station, VoteBy
 from suyton.domain.sitting import requests as of_sitting

@@ -6,7 +6,8 @@ from datetime import UTC, date, datetime
 import pytest
 
 from suyton.domain.ballot.ties import SecondBallot
-from suyton.domain.decision.state import CorrectedDetails, DecisionKind, sort_by_subject_kind
+from suyton.domain.decision.drafting import sort_by_subject_kind
+from suyton.domain.decision.state import CorrectedDetails, DecisionKind
 from suyton.domain.nomination import incidents
 from suyton.domain.record.record import Honour
 from suyton.domain.rules.award_rules import CommendationKind, Station, SubjectKind

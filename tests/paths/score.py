@@ -8,7 +8,7 @@ import pytest
 
 from suyton.domain.errors import CheckedByAnother, CriterionUnexplained, ScoredByTable
 from suyton.domain.round.requests import AssignChecks, SubmitSelfScore, suggest_cross_checkers
-from suyton.domain.round.score_sheet_requests import AdoptSheets, CrossCheckSheet, SubmitSelfSheet
+from suyton.domain.round.requests.score_sheets import AdoptSheets, CrossCheckSheet, SubmitSelfSheet
 from suyton.domain.round.score_table import FinalSheet, ScoreTable, SheetKind, SheetLine
 from tests.factories.blanks import FLAG
 from tests.factories.sheets import FIVE_CRITERIA_TABLE, build_self_score, build_sheet_lines

@@ -6,7 +6,7 @@ from typing import Any
 from suyton.domain.authority import Actor
 from suyton.domain.procedure import Act
 from suyton.domain.request import Request
-from suyton.domain.round.score_sheet_requests import AdoptScoreTable
+from suyton.domain.round.requests.score_sheets import AdoptScoreTable
 from suyton.domain.round.score_table import ScoreTable
 
 

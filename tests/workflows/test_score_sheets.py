@@ -5,7 +5,7 @@ from decimal import Decimal
 import pytest
 from temporalio.contrib.pydantic import pydantic_data_converter
 
-from suyton.domain.round.score_sheet_requests import AdoptSheets, SubmitSelfSheet
+from suyton.domain.round.requests.score_sheets import AdoptSheets, SubmitSelfSheet
 from suyton.domain.round.score_table import Criterion, FinalSheet, ScoreTable, SheetLine
 from tests.factories.sheets import PROOF, build_self_score, build_sheet_lines
 from tests.fixtures.offices import run_office

@@ -12,10 +12,9 @@ from api.pages.rounds import score_tables
 from api.pages.rounds.roles import list_allowed_round_acts
 from api.web.routing import SnapshotRoute
 from suyton.adapters.spreadsheets.score_table_reading import TypedCriterion
-from suyton.domain.round import state as round_state
 from suyton.domain.round.criteria_review import CriterionAdvice, analyse_score_criteria
 from suyton.domain.round.procedure import RoundAct
-from suyton.domain.round.state import BlocRound
+from suyton.domain.round.state import BlocRound, build_round_id
 
 router = APIRouter(prefix="/rounds/{round_id}/criteria", route_class=SnapshotRoute)
 
@@ -33,7 +32,7 @@ def show_criteria_review(round_id: str, ctx: SignedIn) -> Response:
 
 def _find_editable_next_round(ctx: PageContext, round_: BlocRound) -> BlocRound | None:
     """Return the bloc's next round if the user may adopt its score table now."""
-    round_id = round_state.build_round_id(round_.bloc_id, round_.year + 1)
+    round_id = build_round_id(round_.bloc_id, round_.year + 1)
     next_round = ctx.queries_as_of_day.find_rounds_by_id([round_id]).get(round_id)
     return next_round if next_round and RoundAct.ADOPT_SCORE_TABLE in list_allowed_round_acts(ctx, next_round) else None
 

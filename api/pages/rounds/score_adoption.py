@@ -29,7 +29,7 @@ from suyton.domain.audit import hash_canonical_json
 from suyton.domain.round import score_table
 from suyton.domain.round.procedure import RoundAct, RoundStage
 from suyton.domain.round.requests import AdoptScores
-from suyton.domain.round.score_sheet_requests import AdoptSheets
+from suyton.domain.round.requests.score_sheets import AdoptSheets
 from suyton.domain.round.score_table import ZERO, FinalScore, FinalSheet, KeptSheet, ScoreLine, SheetLine
 from suyton.domain.round.scores import add_reason, count_scores_awaited, rank_units_with_tie_break
 from suyton.domain.round.state import BlocRound

@@ -28,7 +28,7 @@ from suyton.domain import errors
 from suyton.domain.documents import DocumentReference
 from suyton.domain.round import score_table
 from suyton.domain.round.procedure import RoundAct
-from suyton.domain.round.score_sheet_requests import CrossCheckSheet, SubmitSelfSheet
+from suyton.domain.round.requests.score_sheets import CrossCheckSheet, SubmitSelfSheet
 from suyton.domain.round.score_table import ZERO, ScoreLine, ScoreTable, SheetLine
 from suyton.domain.round.scores import get_score_table, list_checks_due_from
 from suyton.domain.round.state import BlocRound

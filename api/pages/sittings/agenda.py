@@ -12,8 +12,8 @@ from api.pages.rounds.ballots import (
 from api.services.list_rules import list_agenda_rules, list_case_rules, list_rules_of_agendas, load_sitting_rulebook
 from suyton.adapters.persistence.paging import iterate_pages
 from suyton.adapters.persistence.queries.nomination_filters import NominationFilter
-from suyton.domain.decision.state import build_ballot_candidate
 from suyton.domain.errors import MixedRules
+from suyton.domain.nomination.list_acts import build_ballot_candidate
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.rules.list_rules import CaseRules, list_sitting_refusals

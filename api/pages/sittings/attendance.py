@@ -8,9 +8,7 @@ from api.pages.sittings.agenda import get_sitting_rulebook
 from api.pages.sittings.convening import round_to_quarter_hour
 from suyton.domain.ballot.ballot import Meeting
 from suyton.domain.calendar import deadline_in_working_days
-from suyton.domain.sitting.sitting import (
-    compute_attendance_quorum,
-)
+from suyton.domain.sitting.attendance import compute_attendance_quorum
 from suyton.domain.sitting.state import Sitting
 
 

@@ -26,9 +26,8 @@ from api.web.routing import SnapshotRoute
 from suyton.domain.ballot.ballot import BallotPaperSection, Choice, split_paper_by_award
 from suyton.domain.errors import PaperIncomplete
 from suyton.domain.request import Request
-from suyton.domain.sitting import agenda_items as sitting_items
+from suyton.domain.sitting import agenda_items, vote_entitlement
 from suyton.domain.sitting import requests as of_sitting
-from suyton.domain.sitting import vote_entitlement
 from suyton.domain.sitting.ballot import list_opinion_items_and_rules
 from suyton.domain.sitting.procedure import SittingAct
 from suyton.domain.sitting.state import Sitting
@@ -45,7 +44,7 @@ def show_written_opinion_form(sitting_id: str, ctx: SignedIn, member: str = "") 
     if act not in ctx.list_possible_acts(sitting) or not find_seat_awaiting_opinion(ctx, sitting, member):
         return ctx.redirect_with_receipt(f"/sittings/{quote(sitting_id)}")
 
-    slate = sitting_items.list_agenda_or_revote_items(sitting)
+    slate = agenda_items.list_agenda_or_revote_items(sitting)
     sections = _build_opinion_form_sections(ctx, sitting, member)
     return ctx.render_page(
         "sitting/opinion.html",
@@ -101,7 +100,7 @@ def find_seat_awaiting_opinion(ctx: PageContext, sitting: Sitting, member: str =
 
 def _build_opinion_form_sections(ctx: PageContext, sitting: Sitting, member: str) -> tuple[BallotPaperSection, ...]:
     sitting_and_seat = find_seat_awaiting_opinion(ctx, sitting, member)
-    if sitting_and_seat is None or not sitting_items.list_agenda_or_revote_items(sitting):
+    if sitting_and_seat is None or not agenda_items.list_agenda_or_revote_items(sitting):
         return ()
 
     adjusted_sitting, seat = sitting_and_seat

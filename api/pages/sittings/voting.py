@@ -15,12 +15,9 @@ from suyton.adapters.persistence.case_queries import BallotView
 from suyton.domain.ballot.ballot import LineResult
 from suyton.domain.ballot.published_count import Revealing
 from suyton.domain.errors import Unknown
-from suyton.domain.sitting import agenda_items as sitting_items
-from suyton.domain.sitting import vote_entitlement
+from suyton.domain.sitting import agenda_items, vote_entitlement
 from suyton.domain.sitting.procedure import COUNTED_STAGES, SittingAct
-from suyton.domain.sitting.sitting import (
-    hide_uncounted_opinions,
-)
+from suyton.domain.sitting.redaction import hide_uncounted_opinions
 from suyton.domain.sitting.state import Sitting
 
 
@@ -40,7 +37,7 @@ def build_voting_template_context(ctx: PageContext, sitting: Sitting) -> dict[st
         "came": build_candidate_results(sitting.tally, opinions) if sitting.stage in COUNTED_STAGES else {},
         "fallen": _find_nominations_failing_vote(sitting),
         "votes": {vote.nomination_id: vote for vote in sitting.item_votes},
-        "open_vote": sitting_items.find_open_item_vote(sitting),
+        "open_vote": agenda_items.find_open_item_vote(sitting),
         "lengths": ctx.container.database.changes.get_chain_lengths(chains),
     }
 

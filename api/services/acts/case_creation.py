@@ -43,33 +43,40 @@ from suyton.domain.case_creation import (
     YearWithScores,
 )
 from suyton.domain.citation_text import normalize_merit
-from suyton.domain.decision import state as decision_state
+from suyton.domain.decision.drafting import (
+    build_change_recipients,
+    build_recipients,
+    choose_grant_or_forward,
+    sort_by_subject_kind,
+)
 from suyton.domain.decision.grant_references import sync_change_with_grant
 from suyton.domain.decision.issuing import LOOKUP_CODE_ALPHABET, LOOKUP_CODE_LENGTH
 from suyton.domain.decision.requests import NamedCases, check_draft_nominations
 from suyton.domain.decision.review import DraftReview, plan_review
-from suyton.domain.decision.state import Decision, Recipient, build_recipients
+from suyton.domain.decision.signers import check_not_drafted_by_signer, check_signer_has_authority, get_current_signer
+from suyton.domain.decision.state import Decision, Recipient
 from suyton.domain.documents import DocumentReference
 from suyton.domain.movement.matching import with_current_movement_name
 from suyton.domain.nomination.candidature import Candidature, check_candidature_dates, validate_candidature_get_route
+from suyton.domain.nomination.dossier import check_dossier_complete
 from suyton.domain.nomination.home_unit import check_may_propose_for_home_unit, find_unit_named_in_post
+from suyton.domain.nomination.list_acts import build_ballot_candidate, check_ready_for_sitting
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.requests import Propose, build_already_proposed_error
-from suyton.domain.nomination.state import Nomination, check_dossier_complete
+from suyton.domain.nomination.state import Nomination
 from suyton.domain.nomination.summary import CITATION_TAGS, find_valid_appraisal_entry
 from suyton.domain.procedure import Act
 from suyton.domain.record.identity import check_personal_details
 from suyton.domain.record.record import Fact
-from suyton.domain.round import state as round_state
 from suyton.domain.round.parent_units import check_parent_may_propose
 from suyton.domain.round.plan import narrow_rulebook_for_round
 from suyton.domain.round.procedure import RoundStage
 from suyton.domain.round.score_table import ScoreLine
-from suyton.domain.round.state import BlocRound
+from suyton.domain.round.state import BlocRound, build_round_id, check_may_propose
 from suyton.domain.rules import list_rules
 from suyton.domain.rules.award_rules import CommendationKind, Measure
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
-from suyton.domain.sitting import agenda_items as sitting_items
+from suyton.domain.sitting import agenda_items
 from suyton.domain.units.blocs import BlocAct, list_active_members
 from suyton.domain.units.kinds import check_award_open_to_unit
 from suyton.domain.units.organisation import Province, UnitHistories
@@ -329,7 +336,7 @@ class CaseOpener:
         unit_name = units.get_history(candidature.unit_id).name_on(received_on)
         self._check_nominee(candidature, rulebook.award(candidature.award_id), units, now)
         if round_ is not None:
-            round_state.check_may_propose(round_, candidature.unit_id, candidature.award_id, draft.id)
+            check_may_propose(round_, candidature.unit_id, candidature.award_id, draft.id)
 
         draft = self._check_nominee_record(replace(draft, unit_name=unit_name, route=route))
         draft = with_unit_kinds(draft, units, rulebook)
@@ -375,7 +382,7 @@ class CaseOpener:
         """Open a round, sitting or decision; raise the refusal of its first act, if any."""
         act_id = build_update_id(actor.account_id, key)
         if isinstance(opening, YearWithScores | YearWithPlan):
-            case_id = round_state.build_round_id(opening.bloc_id, opening.year)
+            case_id = build_round_id(opening.bloc_id, opening.year)
         else:
             case_id = derive_id_from_key(act_id, "s" if isinstance(opening, Convening) else "d")
 
@@ -458,29 +465,27 @@ class CaseOpener:
         sent_act.request.require_permission(state, now)
 
         nominations = self.get_nominations_in_order(opening.nomination_ids, council.province_id)
-        decision_state.check_ready_for_sitting(nominations, opening.body)
-        nominations = sitting_items.sort_by_award_and_bloc(nominations)
+        check_ready_for_sitting(nominations, opening.body)
+        nominations = agenda_items.sort_by_award_and_bloc(nominations)
 
         rules = list_case_rules(self._rulebooks, nominations)
         list_rules.check_can_share_sitting(rules)
         rulebook = list_rules.build_sitting_rulebook(rules)
         state = replace(
             state,
-            agenda=tuple(map(decision_state.build_ballot_candidate, nominations)),
+            agenda=tuple(map(build_ballot_candidate, nominations)),
             pack_id=rulebook.pack_id,
             places_left=self._database.allowances.count_places_for_council(nominations),
-            vote_by=sitting_items.choose_voting_form(rulebook, opening.vote_by),
+            vote_by=agenda_items.choose_voting_form(rulebook, opening.vote_by),
         )
         _dry_run_opening_act(sent_act, state, rulebook, now)
         return SittingCase(state, rulebook)
 
     def _build_award_decision_case(self, sent_act: SentAct, opening: Granting) -> DecisionCase:
-        nominations = decision_state.sort_by_subject_kind(self.get_nominations_in_order(opening.nomination_ids))
+        nominations = sort_by_subject_kind(self.get_nominations_in_order(opening.nomination_ids))
         recipients = self._build_cited_recipients(nominations)
         state = self._build_empty_decision(sent_act, opening, opening.award_id, nominations[0].province_id)
-        state = replace(
-            state, recipients=recipients, kind=decision_state.choose_grant_or_forward(nominations), **opening.terms
-        )
+        state = replace(state, recipients=recipients, kind=choose_grant_or_forward(nominations), **opening.terms)
         self.get_nominations_in_order(opening.nomination_ids, state.province_id)
 
         case = self._check_draft_and_assign_signer(sent_act, state, NamedCases(tuple(nominations)))
@@ -515,9 +520,7 @@ class CaseOpener:
         award_decision = self._queries.get_decision(opening.decision_id)
         state = self._build_empty_decision(sent_act, opening, award_decision.award_id, award_decision.province_id)
         nominations = self.get_nominations_in_order(opening.nomination_ids)
-        recipients = decision_state.build_change_recipients(
-            award_decision, nominations, opening.names, opening.corrections
-        )
+        recipients = build_change_recipients(award_decision, nominations, opening.names, opening.corrections)
         state = replace(
             state,
             kind=opening.kind,
@@ -559,11 +562,11 @@ class CaseOpener:
 
         now = state.stage_since
         signer_account = load_colleague_as_actor(self._database, sent_act.request.actor, state.signer_id, now)
-        signer = decision_state.get_current_signer(signer_account, state.province_id, now)
+        signer = get_current_signer(signer_account, state.province_id, now)
         find_assignment = self._database.cases.assignment_for
-        decision_state.check_signer_has_authority(signer, find_assignment(signer.account_id, state.province_id, now))
+        check_signer_has_authority(signer, find_assignment(signer.account_id, state.province_id, now))
         state = replace(state, signer_name=signer.name, signer_role=signer.role)
-        decision_state.check_not_drafted_by_signer(state, sent_act.request.name_author(state, state.stage_since))
+        check_not_drafted_by_signer(state, sent_act.request.name_author(state, state.stage_since))
 
         rulebook = list_rules.build_decision_rulebook(rules).to_vote_on()
         _dry_run_opening_act(sent_act, state, rulebook, now)

@@ -22,7 +22,6 @@ from suyton.domain.accounts import PersonStage
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Role
 from suyton.domain.calendar import to_local_date
-from suyton.domain.decision import state as drafting
 from suyton.domain.decision.requests import (
     CorrectEntry,
     HandInSigned,
@@ -33,11 +32,12 @@ from suyton.domain.decision.requests import (
     Prepare,
     Reassign,
 )
+from suyton.domain.decision.signers import check_signer_has_authority, get_current_signer, get_signer_on_date
 from suyton.domain.decision.state import Decision
 from suyton.domain.errors import AgencyHasNoAccount, DomainError, StandInNotAppointed
 from suyton.domain.names import is_same_name
 from suyton.domain.nomination import receipt_date as day_of_receipt
-from suyton.domain.nomination.dossier_versions import sort_dossier_versions
+from suyton.domain.nomination.history.dossier_versions import sort_dossier_versions
 from suyton.domain.nomination.opinions import ANSWER_TAGS, ScanUse
 from suyton.domain.nomination.requests import (
     AnswerComplaint,
@@ -274,9 +274,9 @@ class RequestEnricher:
 
         request.require_permission(decision, now)
         account = load_colleague_as_actor(self.database, request.actor, request.signer_id, now)
-        signer = drafting.get_current_signer(account, decision.province_id, now)
+        signer = get_current_signer(account, decision.province_id, now)
         find_assignment = self.database.cases.assignment_for
-        drafting.check_signer_has_authority(signer, find_assignment(signer.account_id, decision.province_id, now))
+        check_signer_has_authority(signer, find_assignment(signer.account_id, decision.province_id, now))
         return replace(request, signer_name=signer.name, signer_role=signer.role)
 
     def preview_paper_entry(self, decision: Decision, request: IssueOnPaper | CorrectEntry) -> Decision:
@@ -294,7 +294,7 @@ class RequestEnricher:
 
         account = load_colleague_as_actor(self.database, request.actor, request.signer_id or decision.signer_id, now)
         day = min(request.signed_on, to_local_date(now))
-        signer = drafting.get_signer_on_date(account, decision.province_id, day)
+        signer = get_signer_on_date(account, decision.province_id, day)
         decision_with_signer = replace(decision, signer_id=signer.account_id)
         assignment = self.database.cases.assignment_on(decision_with_signer, request.signed_on)
 

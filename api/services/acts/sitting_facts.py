@@ -5,8 +5,8 @@ from dataclasses import replace
 
 from suyton.adapters.persistence.database import Database
 from suyton.domain.calendar import start_of_day
+from suyton.domain.nomination.history.vote_order import VOTE_ORDER_TAGS, find_earliest_council_day
 from suyton.domain.nomination.state import Nomination
-from suyton.domain.nomination.vote_order import VOTE_ORDER_TAGS, find_earliest_council_day
 from suyton.domain.sitting.agenda_items import with_items_restored
 from suyton.domain.sitting.paper_vote import list_items_withdrawn_after
 from suyton.domain.sitting.requests import ConfirmPaperCount, EnterPaperCount, RecordPresence

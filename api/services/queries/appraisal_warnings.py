@@ -17,8 +17,8 @@ from suyton.adapters.persistence.database import Database
 from suyton.domain.authority import Role
 from suyton.domain.calendar import to_local_date
 from suyton.domain.nomination.candidature import allows_new_attempt, build_adjacent_attempt_ids
-from suyton.domain.nomination.dossier_versions import sort_dossier_versions
 from suyton.domain.nomination.duplicate_dossiers import PossibleCopy
+from suyton.domain.nomination.history.dossier_versions import sort_dossier_versions
 from suyton.domain.nomination.incidents import AgencyAnswer, Outcome
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.state import Nomination

@@ -26,7 +26,8 @@ from suyton.domain.decision.briefing import (
 from suyton.domain.decision.issuing import with_recipients
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.recipient_names import rename_recipients
-from suyton.domain.decision.state import Decision, Recipient, has_signer_left
+from suyton.domain.decision.signers import has_signer_left
+from suyton.domain.decision.state import Decision, Recipient
 from suyton.domain.decision.unusual_facts import (
     PRECEDENT_TAGS,
     list_earlier_acts,

@@ -10,7 +10,7 @@ from suyton.adapters.persistence.queries.visibility import Visibility
 from suyton.domain.authority import Actor, Role
 from suyton.domain.errors import Unknown
 from suyton.domain.nomination.appraisal import Judgement
-from suyton.domain.nomination.dossier_versions import sort_dossier_versions
+from suyton.domain.nomination.history.dossier_versions import sort_dossier_versions
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.record.confirmable_facts import OpenConditions

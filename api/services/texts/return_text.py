@@ -6,7 +6,7 @@ from functools import partial
 
 from api.services.texts.actor_text import ActorFormatter
 from suyton.domain.audit import Entry
-from suyton.domain.nomination.dossier_versions import DossierReturn, list_rewordings
+from suyton.domain.nomination.history.dossier_versions import DossierReturn, list_rewordings
 from suyton.wording import Language, Wording
 
 

@@ -26,7 +26,8 @@ from suyton.domain.decision.procedure import (
     SIGNED_FILE_HANDED_IN,
     DecisionStage,
 )
-from suyton.domain.decision.state import SIGNER_TASKS, Decision, DecisionKind, Recipient, list_open_tasks
+from suyton.domain.decision.state import Decision, DecisionKind, Recipient
+from suyton.domain.decision.tasks import SIGNER_TASKS, list_open_tasks
 from suyton.domain.invariants import Invariant, Violation
 from suyton.domain.nomination.list_acts import ListAct
 from suyton.domain.nomination.procedure import CANCELLED_STAGES, GRANTED_STAGES, NominationStage

@@ -12,8 +12,9 @@ from suyton.domain.consistency import remedies
 from suyton.domain.invariants import Invariant, Violation
 from suyton.domain.movement.matching import is_misnamed_in_case, is_named_by, limits_award
 from suyton.domain.movement.movement import Movement
-from suyton.domain.nomination import receipt_date, vote_order
+from suyton.domain.nomination import receipt_date
 from suyton.domain.nomination.candidature import find_contradicting_year
+from suyton.domain.nomination.history import vote_order
 from suyton.domain.nomination.opinions import ScanUse
 from suyton.domain.nomination.procedure import (
     PROCEDURE,
@@ -43,21 +44,21 @@ def find_decision_date(case: Nomination) -> date | None:
     return to_local_date(case.decided_at) if case.decided_at else None
 
 
-def find_awaited_chain_id(case: Nomination) -> str:
+def find_chain_that_must_list(case: Nomination) -> str:
     """Return the chain of the round, sitting or decision that the case awaits; "" if it awaits a fresh ballot."""
     return "" if case.stage is NominationStage.AWAITING_FRESH_BALLOT else find_awaited_chain(case)
 
 
 def verify_awaited_case_lists_it(case: Nomination, *, is_listed: bool) -> Iterator[Violation]:
     """Check that the round, sitting or decision that a case waits for still lists it."""
-    if find_awaited_chain_id(case) and not is_listed:
-        detail = f"it is {case.stage} and waits for {find_awaited_chain_id(case)}, which is done with it"
+    if find_chain_that_must_list(case) and not is_listed:
+        detail = f"it is {case.stage} and waits for {find_chain_that_must_list(case)}, which is done with it"
         yield Violation(
             invariant=Invariant.NO_DEAD_END,
             subject=case.chain,
             detail=detail,
             repair=remedies.RESEND,
-            sender=find_awaited_chain_id(case),
+            sender=find_chain_that_must_list(case),
         )
 
 
@@ -66,7 +67,7 @@ def verify_nomination_tasks(case: Nomination, stored: Collection[Task]) -> Itera
     tasks = list_open_tasks(case)
     yield from verify_stored_tasks(case.chain, tasks, stored)
 
-    if not (case.is_closed or tasks or find_awaited_chain_id(case)):
+    if not (case.is_closed or tasks or find_chain_that_must_list(case)):
         detail = f"it is {case.stage} and awaits nobody"
         yield Violation(Invariant.NO_DEAD_END, case.chain, detail, remedies.REVIEW)
 

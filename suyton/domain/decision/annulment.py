@@ -11,7 +11,8 @@ from datetime import datetime
 from suyton.domain import errors
 from suyton.domain.decision.issuing import with_signer
 from suyton.domain.decision.procedure import ENDED_EARLY_STAGES
-from suyton.domain.decision.state import AnnulledEntry, Decision, DecisionKind, check_all_at_stage
+from suyton.domain.decision.state import AnnulledEntry, Decision, DecisionKind
+from suyton.domain.nomination.list_acts import check_all_at_stage
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.nomination.time_limits import signing_deadline

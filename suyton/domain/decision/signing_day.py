@@ -11,7 +11,7 @@ from suyton.domain import errors
 from suyton.domain.audit import Entry
 from suyton.domain.decision.issuing import get_decision_date
 from suyton.domain.decision.state import Decision
-from suyton.domain.nomination.vote_order import EarliestDay, find_last_vote_or_appraisal
+from suyton.domain.nomination.history.vote_order import EarliestDay, find_last_vote_or_appraisal
 
 
 @dataclass(frozen=True)

@@ -4,41 +4,27 @@ The Chairman decides (Law 06/2022/QH15 Art. 79.4). A vice-chairman may sign “K
 while he has a valid assignment from the Chairman.
 """
 
-from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import date, datetime
 from enum import StrEnum
-from types import MappingProxyType
 from typing import Literal
 
 from suyton.domain import errors
 from suyton.domain.audit import HASHED_IF_SET
-from suyton.domain.authority import Actor, Assignment, Author, Role
-from suyton.domain.ballot.ballot import Candidate
-from suyton.domain.calendar import end_of_day, start_of_day
-from suyton.domain.citation_text import check_merit_length
-from suyton.domain.decision.compatibility import format_released_details
+from suyton.domain.authority import Role
 from suyton.domain.decision.procedure import (
-    OFFICE_ROLES,
     PROCEDURE,
-    SIGNED_STAGES,
-    STAGES_AWAITING_SEAL,
     DecisionAct,
     DecisionStage,
 )
 from suyton.domain.decision.review import DraftReview, ReviewStep
-from suyton.domain.decision.signing_mode import AllowedSigningMethods
 from suyton.domain.documents import DocumentReference
 from suyton.domain.nomination.incidents import CancellationGround
 from suyton.domain.nomination.nominee_details import Particulars
-from suyton.domain.nomination.procedure import CANCELLED_STAGES, NominationStage
 from suyton.domain.nomination.recipient_line import RecipientLine, build_recipient_line
-from suyton.domain.nomination.state import Nomination
-from suyton.domain.procedure import Act, Permit, Scopes, Step, build_case_step
+from suyton.domain.procedure import Act, Permit, Scopes
 from suyton.domain.request import Line
-from suyton.domain.rules.award_rules import Station, SubjectKind
-from suyton.domain.rules.rulebook import Rulebook
-from suyton.domain.task import Task
+from suyton.domain.rules.award_rules import SubjectKind
 
 
 class DecisionKind(StrEnum):
@@ -155,7 +141,7 @@ class Recipient:
     def line(self) -> RecipientLine:
         if self.printed_line:
             return self.printed_line
-        details = format_released_details(self.particulars, self.unit_name, self.name) if self.name else ""
+        details = self.particulars.format_older_details(self.unit_name, self.name) if self.name else ""
         return RecipientLine(self.particulars.name(self.honoured_name), details)
 
     @property
@@ -341,28 +327,6 @@ class Decision:
     standing = current_recipients
 
 
-def sort_by_subject_kind(nominations: Iterable[Nomination]) -> tuple[Nomination, ...]:
-    """Sort nominations as papers list them: units first, then people and households."""
-    kinds = list(SubjectKind)
-    return tuple(sorted(nominations, key=lambda nomination: kinds.index(nomination.subject_kind)))
-
-
-def build_recipients(nominations: Iterable[Nomination]) -> tuple[Recipient, ...]:
-    return tuple(
-        Recipient(
-            nomination_id=nomination.id,
-            unit_id=nomination.unit_id,
-            unit_name=nomination.unit_name,
-            name=nomination.subject_name,
-            subject_kind=nomination.subject_kind,
-            particulars=nomination.particulars,
-            is_outsider=nomination.is_outsider,
-            printed_line=nomination.line,
-        )
-        for nomination in nominations
-    )
-
-
 def build_role_scopes(decision: Decision) -> Scopes:
     role_scopes = {
         Role.STANDING_OFFICER: decision.standing_body_id,
@@ -379,348 +343,7 @@ def require_permission(decision: Decision, decision_act: DecisionAct, act: Act) 
     return PROCEDURE.permit(decision_act, decision.stage, act.actor, build_role_scopes(decision), act.at, act.reason)
 
 
-def strike_nomination(decision: Decision, nomination_id: str, act: Act) -> Step[Decision]:
-    """Remove a withdrawn nomination from the draft. With no recipient left, the draft lapses."""
-    if decision.stage in SIGNED_STAGES:
-        raise errors.AlreadySigned(nomination=nomination_id)
-
-    recipients = tuple(
-        replace(recipient, struck=act.reason) if recipient.nomination_id == nomination_id else recipient
-        for recipient in decision.recipients
-    )
-    after = replace(decision, recipients=recipients, paper=None)
-
-    decision_act = DecisionAct.STRIKE if after.current_recipients else DecisionAct.LAPSE
-    permission = require_permission(decision, decision_act, act)
-    if decision_act is DecisionAct.LAPSE:
-        after = replace(after, reason=act.reason)
-    return build_case_step(decision, after, permission, act, {"nomination": nomination_id})
-
-
 def check_cleared(decision: Decision) -> None:
     """Raise StepMissing while a reviewer has the draft."""
     if decision.pending_review:
         raise errors.StepMissing(act=DecisionAct.CLEAR, role=Role.DRAFT_REVIEWER)
-
-
-def check_signer_or_chairman(decision: Decision, actor: Actor, role: Role) -> None:
-    if role is not Role.CHAIRMAN:
-        check_actor_is_signer(decision, actor)
-
-
-def check_actor_is_signer(decision: Decision, actor: Actor) -> None:
-    if actor.account_id != decision.signer_id:
-        raise errors.NotTheSigner(signer=decision.signer_name)
-
-
-def check_not_drafted_by_signer(decision: Decision, drafter: Author) -> None:
-    if decision.signer_id in drafter.people:
-        raise errors.DrafterCannotSign(signer=decision.signer_name)
-
-
-def check_signer_or_drafting_office(decision: Decision, actor: Actor, role: Role) -> None:
-    """Raise NotTheSigner unless the actor is the signer or in the office that prepares drafts."""
-    if role not in OFFICE_ROLES:
-        check_actor_is_signer(decision, actor)
-
-
-class SignerAuthority(StrEnum):
-    """Whether a draft's signer can sign for the province now, and if not, why."""
-
-    READY = "ready"
-    UNASSIGNED = "unassigned"
-    """A vice-chairman without a valid assignment from the Chairman."""
-    GONE = "gone"
-    """The signer no longer holds the role."""
-
-
-SIGN_ON_PAPER = "sign_on_paper"
-"""The signer's task if the province signs only on paper. It ends when the clerk enters the signed sheet."""
-SIGNER_TASKS = (DecisionAct.SIGN.value, SIGN_ON_PAPER)
-
-
-def list_signing_task_names(signing_methods: AllowedSigningMethods) -> tuple[str, ...]:
-    """List the signer's task and, if the draft is signed on paper, also the clerk's."""
-    signer_task = DecisionAct.SIGN.value if signing_methods.digital else SIGN_ON_PAPER
-    return (signer_task, DecisionAct.ISSUE_ON_PAPER.value) if signing_methods.requires_paper else (signer_task,)
-
-
-def list_open_tasks(
-    decision: Decision,
-    signer: SignerAuthority = SignerAuthority.READY,
-    methods: AllowedSigningMethods = AllowedSigningMethods(),
-) -> tuple[Task, ...]:
-    """List the open tasks of a decision.
-
-    Each reviewing body has a task in turn, then the signer, and then the records clerk. For a draft that is signed
-    on paper, the clerk's task begins with the signer's. If the signer cannot sign, the standing body has the task of
-    reassigning the draft.
-    """
-
-    def make_task(act: str, role: Role, scope_id: str, account_id: str = "") -> Task:
-        return Task(
-            subject=decision.chain,
-            act=str(act),
-            role=role,
-            scope_id=scope_id,
-            since=decision.stage_since,
-            until=decision.due_at,
-            account_id=account_id,
-            title=decision.title,
-        )
-
-    if decision.annulment_request is not None:
-        return _list_annulment_tasks(decision, decision.annulment_request)
-    if decision.stage in STAGES_AWAITING_SEAL:
-        return (make_task(DecisionAct.ISSUE, Role.RECORDS_CLERK, decision.province_id),)
-    if decision.stage is not DecisionStage.IN_SIGNING:
-        return ()
-    if step := decision.pending_review:
-        return (make_task(DecisionAct.CLEAR, Role.DRAFT_REVIEWER, step.body_id),)
-
-    signer_act, *clerk_acts = list_signing_task_names(methods)
-    signing_tasks = (
-        make_task(signer_act, decision.signer_role, decision.province_id, decision.signer_id),
-        *(make_task(act, Role.RECORDS_CLERK, decision.province_id) for act in clerk_acts),
-    )
-    reassignment_task = make_task(DecisionAct.REASSIGN, Role.STANDING_OFFICER, decision.standing_body_id)
-    match signer:
-        case SignerAuthority.READY:
-            return signing_tasks
-        case SignerAuthority.UNASSIGNED:
-            return (*signing_tasks, reassignment_task)
-        case SignerAuthority.GONE:
-            return (reassignment_task,)
-
-
-def list_review_tasks(draft: Decision, reviewers: Collection[Author]) -> tuple[Task, ...]:
-    """List the tasks of a draft under review, given today's reviewers of the body that has it.
-
-    If some of them may not review this draft, only the others get the task. If nobody at work may, the standing body
-    gets a task instead.
-    """
-    (body_task,) = list_open_tasks(draft)
-    free_reviewers = [reviewer for reviewer in reviewers if not draft.review.find_conflict(reviewer, draft.signer_id)]
-    absent_ids = {reviewer.in_place_of for reviewer in reviewers}
-    if all(reviewer.account_id in absent_ids for reviewer in free_reviewers):
-        return (build_take_back_task(draft),)
-    if len(free_reviewers) == len(reviewers):
-        return (body_task,)
-    account_ids = sorted({reviewer.account_id for reviewer in free_reviewers})
-    return tuple(replace(body_task, account_id=account_id) for account_id in account_ids)
-
-
-def build_take_back_task(draft: Decision) -> Task:
-    """Build the standing body's task for a draft that cannot get past its reviewers."""
-    return Task(
-        subject=draft.chain,
-        act=DecisionAct.TAKE_BACK.value,
-        role=Role.STANDING_OFFICER,
-        scope_id=draft.standing_body_id,
-        since=draft.stage_since,
-        until=draft.due_at,
-        title=draft.title,
-    )
-
-
-def list_obsolete_draft_tasks(change: Decision) -> tuple[Task, ...]:
-    """List the task for a correction or cancellation that cannot be issued: release its number, or send it back."""
-    if change.pending_review:
-        return (build_take_back_task(change),)
-
-    if change.stage is DecisionStage.NUMBERED:
-        act = DecisionAct.RELEASE_NUMBER
-        role = Role.RECORDS_CLERK
-        account_id = ""
-    else:
-        act = DecisionAct.SEND_BACK
-        role = change.signer_role
-        account_id = change.signer_id
-
-    return (
-        Task(
-            subject=change.chain,
-            act=act.value,
-            role=role,
-            scope_id=change.province_id,
-            since=change.stage_since,
-            until=None,
-            account_id=account_id,
-            title=change.title,
-        ),
-    )
-
-
-def _list_annulment_tasks(decision: Decision, request: AnnulmentRequest) -> tuple[Task, ...]:
-    """List an annulment task for the signer, and one for the Chairman in case the signer has left office."""
-    assignees = {decision.signer_role: decision.signer_id, Role.CHAIRMAN: ""}
-    return tuple(
-        Task(
-            subject=decision.chain,
-            act=DecisionAct.ANNUL_ENTRY.value,
-            role=role,
-            scope_id=decision.province_id,
-            since=request.at,
-            until=None,
-            account_id=account_id,
-            title=decision.title,
-        )
-        for role, account_id in assignees.items()
-    )
-
-
-def build_change_recipients(
-    grant: Decision,
-    nominations: Sequence[Nomination],
-    corrected_names: Mapping[str, str],
-    corrections: Mapping[str, CorrectedDetails] = MappingProxyType({}),
-) -> tuple[Recipient, ...]:
-    """Build a correction's recipients with their new details, or a cancellation's with the prizes granted."""
-    awardees_by_id = {recipient.nomination_id: recipient for recipient in grant.current_recipients}
-
-    def add_correction_or_prize(recipient: Recipient) -> Recipient:
-        awardee = awardees_by_id.get(recipient.nomination_id)
-        correction = corrections.get(recipient.nomination_id)
-        if awardee is not None and correction is not None:
-            # Keep the printed details, so that the paper can show both old and new.
-            recipient = replace(recipient, particulars=awardee.particulars, merit=awardee.merit, corrected=correction)
-
-        is_correction = bool(corrected_names or corrections)
-        return replace(
-            recipient,
-            corrected_name=corrected_names.get(recipient.nomination_id, "").strip(),
-            prize_vnd=0 if is_correction or awardee is None else awardee.prize_vnd,
-        )
-
-    return tuple(map(add_correction_or_prize, build_recipients(nominations)))
-
-
-def check_correction_or_cancellation(
-    decision: Decision, referred: Decision | None, listed: Sequence[Nomination]
-) -> None:
-    """Check that a correction or cancellation can be applied to the issued decision ``referred``.
-
-    ``listed`` are its nominations in their current state.
-
-    Raises:
-        NotAGrant: ``referred`` is not an issued grant.
-        NotARecipient: the issued decision does not name one of the nominations.
-        AlreadyCancelled: an award is already cancelled.
-        NominationNotReady: a nomination has not recorded its award yet.
-        NameUnchanged: nothing is corrected for a recipient.
-        MeritTooLong: a corrected merit is too long.
-        ReasonMissing: the ground of Art. 93.2, or the explanation, is missing.
-    """
-    if referred is None or referred.stage is not DecisionStage.ISSUED:
-        raise errors.NotAGrant()
-    if referred.kind is not DecisionKind.GRANT:
-        raise errors.NotAGrant()
-
-    recipient_ids = {recipient.nomination_id for recipient in referred.current_recipients}
-    for recipient in decision.recipients:
-        if recipient.nomination_id not in recipient_ids:
-            raise errors.NotARecipient(number=referred.number, nomination=recipient.nomination_id)
-
-    _check_all_awarded(listed)
-    _check_change_reason_and_content(decision)
-
-
-def _check_all_awarded(nominations: Sequence[Nomination]) -> None:
-    for nomination in nominations:
-        if nomination.stage in CANCELLED_STAGES:
-            raise errors.AlreadyCancelled(nomination=nomination.id)
-        check_all_at_stage([nomination], NominationStage.AWARDED)
-
-
-def _check_change_reason_and_content(decision: Decision) -> None:
-    is_cancellation = decision.kind is DecisionKind.CANCEL
-    if not decision.explanation.strip() or (is_cancellation and decision.ground is None):
-        raise errors.ReasonMissing(act=DecisionAct.DRAFT.value)
-    for recipient in decision.recipients:
-        check_merit_length(recipient.corrected.merit)
-        is_name_unchanged = recipient.corrected_name in {"", recipient.honoured_name}
-        if not is_cancellation and is_name_unchanged and recipient.corrected == NO_CORRECTIONS:
-            raise errors.NameUnchanged(recipient=recipient.honoured_name)
-
-
-def get_current_signer(actor: Actor, province_id: str, at: datetime) -> Signer:
-    """Return the actor as a signer; raise NoLiveAssignment unless they are Chairman or vice-chairman."""
-    for role in (Role.CHAIRMAN, Role.VICE_CHAIRMAN):
-        if actor.holds(role, province_id, at):
-            return Signer(actor.account_id, actor.name, role)
-    raise errors.NoLiveAssignment(signer=actor.name, variant="no_office")
-
-
-def get_signer_on_date(actor: Actor, province_id: str, day: date) -> Signer:
-    """Return the actor as a signer in the role held at any time that day, or raise NoLiveAssignment."""
-    period = start_of_day(day), end_of_day(day)
-    for role in (Role.CHAIRMAN, Role.VICE_CHAIRMAN):
-        if actor.holds_during(role, province_id, *period):
-            return Signer(actor.account_id, actor.name, role)
-    raise errors.NoLiveAssignment(signer=actor.name, variant="no_office_on_day", day=day.isoformat())
-
-
-def has_signer_left(signer: Actor, decision: Decision, day: date) -> bool:
-    """Return whether the signer held their role at signing, but no longer holds it on ``day``."""
-    role = decision.signer_role
-    had_role = decision.signed_at is not None and signer.holds(role, decision.province_id, decision.signed_at)
-    return had_role and not signer.holds_during(role, decision.province_id, start_of_day(day), end_of_day(day))
-
-
-def check_signer_has_authority(signer: Signer, assignment: Assignment | None) -> None:
-    """Raise NoLiveAssignment if the signer is a vice-chairman without an assignment. Checked at drafting too."""
-    if signer.role is not Role.CHAIRMAN and assignment is None:
-        raise errors.NoLiveAssignment(signer=signer.name)
-
-
-def check_role_may_sign(role: Role, award_id: str, rulebook: Rulebook) -> None:
-    """Raise OnlyChairmanMaySign if the rules do not let ``role`` sign this award for the Chairman."""
-    if role is not Role.CHAIRMAN and role not in rulebook.award(award_id).signed_for_by:
-        raise errors.OnlyChairmanMaySign()
-
-
-def build_ballot_candidate(nomination: Nomination) -> Candidate:
-    return Candidate(nomination.id, nomination.unit_id, nomination.name_on_paper, nomination.award_id)
-
-
-def check_ready_for_sitting(nominations: Sequence[Nomination], body: Station) -> None:
-    """Raise NominationNotReady or NotForThisBody unless all nominations await a sitting of ``body``."""
-    check_all_at_stage(nominations, NominationStage.AWAITING_COUNCIL)
-    check_all_routed_to_review_body(nominations, body)
-
-
-def check_ready_for_decision(nominations: Sequence[Nomination], award_id: str) -> None:
-    """Raise MixedAwards or NominationNotReady unless all nominations await a decision on this award."""
-    check_same_award(nominations, award_id)
-    check_all_at_stage(nominations, NominationStage.AWAITING_DECISION)
-
-
-def check_all_at_stage(nominations: Sequence[Nomination], required_stage: NominationStage) -> None:
-    for nomination in nominations:
-        if nomination.stage is not required_stage:
-            raise errors.NominationNotReady(
-                nomination=nomination.id, stage=nomination.stage.value, wanted=required_stage.value
-            )
-
-
-def choose_grant_or_forward(nominations: Sequence[Nomination]) -> DecisionKind:
-    """Return FORWARD if a higher level decides the nominations, else GRANT; raise MixedDestinations if both."""
-    decided_above_flags = {nomination.is_decided_above for nomination in nominations}
-    if len(decided_above_flags) > 1:
-        raise errors.MixedDestinations()
-    return DecisionKind.FORWARD if decided_above_flags == {True} else DecisionKind.GRANT
-
-
-def check_same_award(nominations: Sequence[Nomination], award_id: str) -> None:
-    awards = {award_id, *(nomination.award_id for nomination in nominations)}
-    if len(awards) > 1:
-        raise errors.MixedAwards(awards=", ".join(sorted(awards)))
-
-
-def check_all_routed_to_review_body(nominations: Sequence[Nomination], body: Station) -> None:
-    for nomination in nominations:
-        review_body = nomination.review_body
-        if review_body is not body:
-            raise errors.NotForThisBody(
-                nomination=nomination.id, wanted=review_body.value if review_body else "", body=body.value
-            )

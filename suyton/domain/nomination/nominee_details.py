@@ -7,7 +7,6 @@ from dataclasses import dataclass, field, fields
 from enum import StrEnum
 
 from suyton.domain.audit import HASHED_IF_SET
-from suyton.domain.decision.compatibility import format_released_details, format_released_line
 from suyton.domain.errors import (
     AwardForForeigners,
     AwardNotPosthumous,
@@ -111,6 +110,23 @@ class Particulars:
         if award.requires(Measure.NOT_POSTHUMOUS) and self.is_posthumous:
             raise AwardNotPosthumous(award=award.id)
 
+    def format_older_details(self, unit_name: str, name: str = "") -> str:
+        """Return the text after the name as releases up to 1.5.0 printed it. Their decisions keep these words.
+
+        An address or nationality replaces the unit. Return "" if ``name`` equals the address, as it does for a unit
+        that another unit has proposed.
+        """
+        if name and name == self.address:
+            return ""
+        nationality = f"quốc tịch {self.nationality}" if self.nationality else ""
+        printed_unit_name = "" if self.address or self.nationality else unit_name
+        return ", ".join(filter(None, (self.post, self.address, nationality, printed_unit_name)))
+
     # The released names.
-    details = format_released_details
-    line = format_released_line
+    details = format_older_details
+
+    def line(self, name: str, unit_name: str) -> str:
+        """Format name, post and unit in one line; only the unit if ``name`` is empty."""
+        if not name:
+            return unit_name
+        return ", ".join(filter(None, (self.name(name), self.format_older_details(unit_name, name))))

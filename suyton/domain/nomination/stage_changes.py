@@ -8,8 +8,9 @@ from datetime import datetime
 
 from suyton.domain.nomination.opinions import advance_opinions
 from suyton.domain.nomination.procedure import NominationAct
-from suyton.domain.nomination.state import Clock, Nomination, apply_nomination_act
+from suyton.domain.nomination.state import Clock, Nomination
 from suyton.domain.nomination.time_limits import pause_clock, resume_clock, start_stage_clock
+from suyton.domain.nomination.transitions import apply_nomination_act
 from suyton.domain.procedure import Act, Change, Step
 from suyton.domain.rules.rulebook import Rulebook
 

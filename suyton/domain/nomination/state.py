@@ -4,17 +4,16 @@ It follows the route that the rule pack gives the award for its kind of commenda
 lists the transitions. Source: Law 06/2022/QH15 Art. 8, 79.4, 83 to 85, 93.
 """
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable
 from dataclasses import dataclass, field, replace
 from datetime import date, datetime
 from functools import cache
 from itertools import pairwise
 from typing import Annotated, get_args, get_origin, get_type_hints
 
-from suyton.domain import errors
 from suyton.domain.authority import Role, build_bloc_year_scope
-from suyton.domain.calendar import HANOI
 from suyton.domain.documents import DocumentReference
+from suyton.domain.nomination import procedure
 from suyton.domain.nomination.field_annotations import (
     AUDITED_PROGRESS_FIELD,
     IDENTITY_FIELD,
@@ -49,25 +48,19 @@ from suyton.domain.nomination.incidents import (
 )
 from suyton.domain.nomination.nominee_details import Particulars
 from suyton.domain.nomination.procedure import (
-    ACTS_LEAVING_AGENDA,
     CANCELLED_STAGES,
     CLOSED_STAGES,
     DECIDED_STAGES,
-    ENTRY_STAGE_BY_STATION,
     LISTED_STAGES,
     ONCE_GRANTED_STAGES,
-    PROCEDURE,
     STAGES_AFTER_VOTE,
-    STAGES_BEFORE_ARRIVAL,
-    STANDING_BODY_STAGES,
-    NominationAct,
     NominationStage,
 )
 from suyton.domain.nomination.recipient_line import RecipientLine, build_recipient_line, is_outside_entrepreneur
-from suyton.domain.procedure import Act, ApplyEffects, Change, LastAct, Scopes, Step, build_case_step
+from suyton.domain.procedure import Act, LastAct, Scopes
 from suyton.domain.record.periods import AchievementPeriod
 from suyton.domain.rules.award_rules import MERIT_ROUTE, CommendationKind, Occupation, Station, SubjectKind, UnitKind
-from suyton.domain.rules.rulebook import AwardRule, Rulebook
+from suyton.domain.rules.rulebook import Rulebook
 
 
 @dataclass(frozen=True)
@@ -497,69 +490,6 @@ def build_role_scopes(nomination: Nomination, agency_id: str = "") -> Scopes:
     return role_scopes
 
 
-def check_dossier_complete(
-    rule: AwardRule,
-    dossier: tuple[DocumentReference, ...],
-    kind: CommendationKind = CommendationKind.MERIT,
-    ground_id: str = "",
-) -> None:
-    """Raise DossierIncomplete if a paper that the unit must attach is missing.
-
-    Source: Law 06/2022/QH15 Art. 84.1 and 84.2; Art. 85 for the simplified procedure.
-    """
-    attached_kinds = {paper.kind for paper in dossier}
-    missing_kinds = [paper_kind for paper_kind in rule.papers(kind, ground_id) if paper_kind not in attached_kinds]
-    if missing_kinds:
-        raise errors.DossierIncomplete(missing=", ".join(missing_kinds))
-
-
-_STATIONS_LEFT_BY_ACT: dict[NominationAct, frozenset[Station]] = {
-    NominationAct.REPORT: frozenset({Station.BLOC}),
-    NominationAct.PASS_APPRAISAL: frozenset({Station.APPRAISAL}),
-    NominationAct.RECOMMEND: frozenset({Station.STANDING_COMMITTEE, Station.COUNCIL}),
-    NominationAct.CONCLUDE_OPINIONS: frozenset({Station.OPINIONS}),
-}
-
-
-def get_next_route_stage(nomination: Nomination, nomination_act: NominationAct) -> NominationStage:
-    """Return the next stage for an act whose target depends on the route, not on ``PROCEDURE``."""
-    if nomination_act is NominationAct.RESUBMIT and nomination.stage is NominationStage.REFUSED:
-        return get_stage_after_reopening(nomination)
-    if nomination_act is NominationAct.RESUBMIT:
-        return nomination.returned_from or ENTRY_STAGE_BY_STATION[nomination.route[0]]
-    if nomination_act is NominationAct.PROPOSE:
-        return ENTRY_STAGE_BY_STATION[nomination.route[0]]
-    if nomination_act is NominationAct.OPEN_HOLD and nomination.stage is NominationStage.IN_SIGNING:
-        return NominationStage.AWAITING_DECISION  # struck from the draft by the workflow
-
-    finished_stations = _STATIONS_LEFT_BY_ACT.get(nomination_act, frozenset())
-    for station, next_station in pairwise(nomination.route):
-        if station in finished_stations:
-            return ENTRY_STAGE_BY_STATION[next_station]
-    return nomination.stage
-
-
-def get_stage_after_reopening(nomination: Nomination) -> NominationStage:
-    """Return the stage at which an ended nomination resumes when it is reopened.
-
-    A nomination that a decision awarded keeps its stage, because only another decision can change that.
-    """
-    route = nomination.route
-    match nomination.stage:
-        case NominationStage.NOT_ACCLAIMED:
-            return NominationStage.AWAITING_FRESH_BALLOT
-        case NominationStage.REFUSED:
-            station = Station.APPRAISAL if Station.APPRAISAL in route else route[0]
-            return nomination.returned_from or ENTRY_STAGE_BY_STATION[station]
-        case NominationStage.NOT_RECOMMENDED:
-            return NominationStage.AWAITING_COUNCIL
-        case NominationStage.FORWARDED | NominationStage.CANCELLED:
-            return NominationStage.AWAITING_DECISION
-        case NominationStage.AWARDED if not nomination.decision_id:
-            return NominationStage.AWAITING_UNIT_DECISION
-    return nomination.stage
-
-
 def get_complaint_answerer_role(nomination: Nomination) -> Role:
     """Return the role that answers a complaint: whoever made the final decision on the case.
 
@@ -570,104 +500,6 @@ def get_complaint_answerer_role(nomination: Nomination) -> Role:
         return Role.COUNCIL_SECRETARY
     is_decided = nomination.stage in ONCE_GRANTED_STAGES
     return Role.CHAIRMAN if is_decided and nomination.decision_id else Role.STANDING_OFFICER
-
-
-def apply_nomination_act(
-    nomination: Nomination,
-    nomination_act: NominationAct,
-    act: Act,
-    *,
-    to: NominationStage | None = None,
-    outcome: str = "",
-    apply_effects: ApplyEffects[Nomination] = Change,
-    role_scopes: Scopes | None = None,
-) -> Step[Nomination]:
-    """Apply an act to the nomination, and return the new state with its audit entry.
-
-    ``to`` overrides the next stage, and ``outcome`` the one in ``DEFAULT_OUTCOMES``. ``apply_effects`` makes the
-    act's other changes. Raises as :meth:`Procedure.permit` does, and CaseHeld or DossierDestroyed.
-    """
-    scopes = build_role_scopes(nomination) if role_scopes is None else role_scopes
-    permission = PROCEDURE.permit(nomination_act, nomination.stage, act.actor, scopes, act.at, act.reason)
-    if nomination.destroyed_at is not None:
-        raise errors.DossierDestroyed(on=f"{nomination.destroyed_at.astimezone(HANOI):%d/%m/%Y}")
-    _check_ended_by_body_that_returned_it(nomination, nomination_act)
-    _check_refusal_allows_resubmit(nomination, nomination_act)
-    check_not_on_hold(nomination, nomination_act)
-
-    to = to or permission.transition.to or get_next_route_stage(nomination, nomination_act)
-    added_papers = act.attachments if nomination_act in ACTS_ADDING_PAPERS else ()
-    moved_case = reset_undisclosed_fields(
-        nomination,
-        lambda field: field.stages is not None and to not in field.stages,
-        stage=to,
-        returned_from=find_stage_after_resubmission(nomination, to),
-        dossier=merge_dossier_papers(nomination.dossier, added_papers),
-        proposed_at=act.at if nomination_act is NominationAct.PROPOSE else nomination.proposed_at,
-        sitting_id="" if nomination_act in {NominationAct.PROPOSE, *ACTS_LEAVING_AGENDA} else nomination.sitting_id,
-    )
-    if act_sets_outcome(nomination_act, nomination.stage, to):
-        outcome = str(outcome or DEFAULT_OUTCOMES.get(nomination_act) or "")
-        moved_case = replace(
-            moved_case, outcome=outcome, reason=act.reason if nomination_act in DEFAULT_OUTCOMES else ""
-        )
-
-    change = apply_effects(moved_case)
-    return build_case_step(nomination, change.state, permission, act, dict(change.facts), to=to)
-
-
-DEFAULT_OUTCOMES: Mapping[NominationAct, Outcome | None] = {
-    NominationAct.PROPOSE: None,
-    NominationAct.RETURN: Outcome.RETURNED,
-    NominationAct.RESUBMIT: Outcome.SUPPLEMENTED,
-    NominationAct.WITHDRAW: Outcome.WITHDRAWN,
-    NominationAct.TAKE_OFF_SLATE: Outcome.BALLOT_WITHOUT_QUORUM,
-    NominationAct.NOTE_TIE: Outcome.TIE_OPEN,
-    NominationAct.ACCLAIM: None,
-    NominationAct.READMIT: None,
-    NominationAct.LOSE_PLACE: Outcome.HELD,
-    NominationAct.NOT_ACCLAIM: Outcome.NOT_ACCLAIMED,
-    NominationAct.RECORD_UNIT_DECISION: Outcome.AWARDED_BY_UNIT,
-    NominationAct.REFUSE: Outcome.REFUSED,
-    NominationAct.OPEN_HOLD: Outcome.HELD,
-    NominationAct.CLOSE_HOLD: Outcome.HOLD_CLEARED,
-    NominationAct.ANSWER_CONSULTATION: Outcome.AGENCY_AGREED,
-    NominationAct.NOTE_SILENCE: Outcome.AGENCY_SILENT,
-    NominationAct.CLOSE_CONSULTATION: Outcome.AGENCY_DISPENSED,
-    NominationAct.WAIVE_LATENESS: Outcome.LATENESS_WAIVED,
-    NominationAct.TAKE_OFF_AGENDA: Outcome.SITTING_PUT_OFF,
-    NominationAct.NOTE_PUT_OFF: Outcome.SITTING_PUT_OFF,
-    NominationAct.HOLD_AT_COUNCIL: Outcome.ITEM_HELD,
-    NominationAct.SEND_TO_APPRAISAL: Outcome.ITEM_SENT_BACK,
-    NominationAct.RECOMMEND: None,
-    NominationAct.CONCLUDE_OPINIONS: None,
-    NominationAct.NOT_RECOMMEND: Outcome.NOT_RECOMMENDED,
-    NominationAct.SEND_BACK: Outcome.SENT_BACK_BY_SIGNER,
-    NominationAct.AWARD: Outcome.AWARDED,
-    NominationAct.FORWARD: Outcome.FORWARDED,
-    NominationAct.RECORD_HIGHER_DECISION: Outcome.AWARDED_ABOVE,
-    NominationAct.RECORD_HIGHER_REFUSAL: Outcome.NOT_GRANTED,
-    NominationAct.CORRECT: Outcome.CORRECTED,
-    NominationAct.CANCEL: None,
-    NominationAct.UNDO_DECISION: Outcome.ENTRY_ANNULLED,
-    NominationAct.UNDO_CORRECTION: Outcome.AWARDED,
-    NominationAct.UNDO_CANCELLATION: Outcome.AWARDED,
-    NominationAct.ANNUL_PAPER_VOTE: Outcome.PAPER_VOTE_ANNULLED,
-    NominationAct.ANSWER_COMPLAINT: Outcome.COMPLAINT_UPHELD,
-}
-"""The acts whose reason the case shows, each with its default outcome."""
-
-
-def act_sets_outcome(nomination_act: NominationAct, stage_before: str, stage_after: str) -> bool:
-    """Return whether the act overwrites the case's outcome and reason.
-
-    They end with their stage, except that a cancellation's stay through the recovery. Within a stage, neither an
-    answer to a complaint nor an act on a returned dossier overwrites them.
-    """
-    if stage_before != stage_after:
-        return not {stage_before, stage_after} <= CANCELLED_STAGES
-    keeps_outcome = stage_before == NominationStage.RETURNED or nomination_act is NominationAct.ANSWER_COMPLAINT
-    return nomination_act in DEFAULT_OUTCOMES and not keeps_outcome
 
 
 @cache
@@ -688,76 +520,11 @@ def has_unannounced_outcome(last_announced: Nomination | None, case: Nomination)
     return is_answer and case.destroyed_at is None and len(answers) > 1
 
 
-ACTS_ADDING_PAPERS = {NominationAct.PROPOSE, NominationAct.RESUBMIT, NominationAct.REPORT}
-
-ACTS_BLOCKED_BY_HOLD = frozenset(
-    {
-        NominationAct.PLACE_ON_SLATE,
-        NominationAct.PLACE_ON_FRESH_BALLOT,
-        NominationAct.RECORD_UNIT_DECISION,
-        NominationAct.PASS_APPRAISAL,
-        NominationAct.PLACE_ON_AGENDA,
-        NominationAct.CONCLUDE_OPINIONS,
-        NominationAct.PLACE_ON_DECISION,
-        NominationAct.AWARD,
-        NominationAct.FORWARD,
-    }
-)
-"""The acts that a hold blocks. A vote that is under way is still finished and counted."""
-
-
-def check_not_on_hold(nomination: Nomination, nomination_act: NominationAct) -> None:
-    """Raise CaseHeld. A lost lead leaves a case in its draft, where the final check stops all but a signed paper."""
-    is_in_draft = nomination.stage is NominationStage.IN_SIGNING
-    holds = (
-        hold for hold in nomination.holds if hold.stands and not (is_in_draft and hold.cause is HoldCause.LEAD_LOST)
-    )
-    if nomination_act in ACTS_BLOCKED_BY_HOLD and (blocking_hold := next(holds, None)):
-        is_by_unit = nomination_act is NominationAct.RECORD_UNIT_DECISION
-        cause = HoldCause.UNSAID if is_by_unit else blocking_hold.cause
-        raise errors.CaseHeld(nomination=nomination.id, cause=cause.value, act=nomination_act.value)
-
-
-def find_stage_after_resubmission(nomination: Nomination, next_stage: NominationStage) -> NominationStage | None:
-    """Return the case's `returned_from` at the next stage. A dossier that is past the appraisal resumes there."""
-    stage = nomination.stage
-    if next_stage is stage:
-        return nomination.returned_from
-    if next_stage is NominationStage.RETURNED:
-        return NominationStage.IN_APPRAISAL if stage in STANDING_BODY_STAGES else stage
-    return stage if next_stage is NominationStage.REFUSED and stage in STAGES_BEFORE_ARRIVAL else None
-
-
-def _check_ended_by_body_that_returned_it(nomination: Nomination, nomination_act: NominationAct) -> None:
-    """Raise WrongStage if a bloc would end a case that the standing body has returned, or the other way round."""
-    if nomination_act is NominationAct.REFUSE and nomination.is_returned_by_bloc:
-        allowed_stages = STANDING_BODY_STAGES  # the bloc's report ends it
-    elif nomination_act is NominationAct.NOT_ACCLAIM and nomination.returned_from is NominationStage.IN_APPRAISAL:
-        allowed_stages = frozenset({NominationStage.IN_BLOC, NominationStage.IN_BALLOT})
-    else:
-        return
-    raise errors.WrongStage(
-        stage=nomination.stage.value, act=nomination_act.value, allowed=", ".join(sorted(allowed_stages))
-    )
-
-
-def _check_refusal_allows_resubmit(nomination: Nomination, nomination_act: NominationAct) -> None:
-    is_refused = nomination.stage is NominationStage.REFUSED
-    if nomination_act is NominationAct.RESUBMIT and is_refused and not is_refused_for_papers(nomination):
-        raise errors.WrongStage(
-            stage=nomination.stage.value, act=nomination_act.value, allowed=NominationStage.RETURNED.value
-        )
-
-
 def is_refused_for_papers(nomination: Nomination) -> bool:
     """Return whether the case was refused for its papers, with no open complaint, so it may be resubmitted."""
     is_dossier_ground = nomination.outcome == Outcome.REFUSED_DOSSIER
     return nomination.stage is NominationStage.REFUSED and is_dossier_ground and not nomination.open_complaint
 
 
-def merge_dossier_papers(
-    dossier: tuple[DocumentReference, ...], papers: tuple[DocumentReference, ...]
-) -> tuple[DocumentReference, ...]:
-    """Add papers to a dossier, without duplicating a file of the same kind and hash."""
-    papers_by_id = {(paper.kind, paper.sha256): paper for paper in (*dossier, *papers)}
-    return tuple(papers_by_id.values())
+# The released name.
+NominationAct = procedure.NominationAct

@@ -17,7 +17,7 @@ from suyton.domain.nomination.appraisal import (
     judge_nomination_eligibility,
     list_decisive_findings,
 )
-from suyton.domain.nomination.dossier_versions import DossierVersions
+from suyton.domain.nomination.history.dossier_versions import DossierVersions
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.nomination.status_explanation import with_hypothetical_facts
 from suyton.domain.record.claim_facts import AFTER_DISCIPLINE, ANOTHER_ACHIEVEMENT, NEVER_DISCIPLINED

@@ -10,8 +10,8 @@ from suyton.domain.ballot.ballot import Candidate, LineResult, Tally, TallyLine
 from suyton.domain.ballot.paper_count import PaperCount
 from suyton.domain.ballot.ties import TieSettledByScores, list_ties_settled_by_scores
 from suyton.domain.calendar import CLOSE_OF_BUSINESS, HANOI, find_cut_off_day
-from suyton.domain.decision.state import build_ballot_candidate
 from suyton.domain.nomination.incidents import Outcome
+from suyton.domain.nomination.list_acts import build_ballot_candidate
 from suyton.domain.nomination.procedure import STAGES_PAST_APPRAISAL, NominationAct, NominationStage, is_allowed_at
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.nomination.time_limits import start_stage_clock

@@ -5,7 +5,7 @@ unless its province wants a plan first. A bloc puts forward, it does not award. 
 06/2022/QH15 Art. 16.2c, 26.1, and the practice of provincial blocs.
 """
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Mapping
 from dataclasses import dataclass, replace
 from datetime import date, datetime
 from enum import StrEnum
@@ -15,23 +15,20 @@ from suyton.domain.ballot import ties
 from suyton.domain.ballot.ballot import Candidate, LineResult, Meeting, Tally, Withdrawal
 from suyton.domain.ballot.paper_count import (
     PaperCounts,
-    build_paper_count_facts,
     find_pending_count,
-    list_confirmation_tasks,
 )
 from suyton.domain.ballot.ties import SecondBallot, needs_second_ballot
 from suyton.domain.calendar import to_local_date
 from suyton.domain.documents import DocumentReference
-from suyton.domain.errors import ItemUnknown, NotAMember, WrongStage
+from suyton.domain.errors import NotAMember, WrongStage
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.state import Nomination
-from suyton.domain.procedure import Act, LastAct, Permit, Scopes, Step, build_case_step
+from suyton.domain.procedure import Act, LastAct, Permit, Scopes
 from suyton.domain.round import score_table
 from suyton.domain.round.plan import Plan
 from suyton.domain.round.procedure import PROCEDURE, RoundAct, RoundStage
 from suyton.domain.round.score_table import ScoreLine, ScoreTable
 from suyton.domain.rules.rulebook import AwardRule, BallotRule, CandidateRule, Rulebook
-from suyton.domain.task import Task
 from suyton.domain.units.organisation import UnitEnding, UnitHistories
 
 
@@ -351,75 +348,13 @@ def may_unit_be_candidate(round_: BlocRound, award_id: str, unit_id: str, rulebo
     return True
 
 
-def record_ballot_tally(round_: BlocRound, tally: Tally, act: Act) -> Step[BlocRound]:
-    """Record a ballot's tally.
-
-    Without a quorum the bloc may vote again; an open tie waits for the leader. A second ballot
-    changes only the results of the candidates on it.
-    """
-    facts = {
-        "ballot": tally.ballot_id,
-        "electorate": str(tally.electorate),
-        "cast": str(tally.cast),
-        "quorum": str(tally.quorum_needed),
-    } | build_paper_count_facts(round_.paper_counts, tally.ballot_id)
-    round_ = replace(round_, ballots=(*round_.ballots, round_.build_ballot_record(tally, act.at)))
-    is_repeated_if_void = round_.second is None or round_.second.holds_again
-    if not tally.quorum_met and is_repeated_if_void:
-        return _record_void_ballot(round_, RoundAct.MISS_QUORUM, tally, act, facts | tally.facts())
-
-    merged_tally = ties.merge_second_ballot(round_.second, tally) if round_.second else tally
-    round_act = RoundAct.RECORD_TIE if ties.list_open_ties(merged_tally) else RoundAct.RECORD_COUNT
-    permission = _require_permission(round_, round_act, act)
-    return build_case_step(round_, replace(round_, tally=merged_tally), permission, act, facts | merged_tally.facts())
-
-
-def _record_void_ballot(
-    round_: BlocRound, round_act: RoundAct, tally: Tally | None, act: Act, facts: dict[str, str]
-) -> Step[BlocRound]:
-    """Record a void ballot, which the bloc may repeat. A void second ballot keeps the first tally."""
-    permission = _require_permission(round_, round_act, act)
-    if round_.second is None:
-        return build_case_step(round_, replace(round_, tally=tally), permission, act, facts)
-    after = replace(round_, second=replace(round_.second, void=act.reason))
-    to = RoundStage.COUNTED if round_.second.is_fresh else RoundStage.TIED
-    return build_case_step(round_, after, permission, act, facts, to=to)
-
-
-def record_withdrawal(round_: BlocRound, nomination_id: str, act: Act) -> Step[BlocRound]:
-    """Record that a nomination has left the ballot, during its vote or after its count."""
-    is_voted_on = any(candidate.nomination_id == nomination_id for candidate in list_unwithdrawn_candidates(round_))
-    if round_.stage is RoundStage.BALLOTING and is_voted_on:
-        return record_candidate_withdrawal(round_, nomination_id, act)
-    permission = _require_permission(round_, RoundAct.TAKE_OFF, act)
-    after = replace(round_, withdrawn_late=(*round_.withdrawn_late, nomination_id))
-    return build_case_step(round_, after, permission, act, {"nomination": nomination_id})
-
-
-def record_candidate_withdrawal(round_: BlocRound, nomination_id: str, act: Act) -> Step[BlocRound]:
-    """Record a withdrawal during the vote; the name stays on the papers, uncounted. Raise ItemUnknown."""
-    permission = _require_permission(round_, RoundAct.TAKE_OFF, act)
-    for candidate in list_unwithdrawn_candidates(round_):
-        if candidate.nomination_id == nomination_id:
-            after = replace(round_, withdrawn=(*round_.withdrawn, Withdrawal(candidate, act.at)))
-            return build_case_step(round_, after, permission, act, {"nomination": nomination_id})
-    raise ItemUnknown(nomination=nomination_id)
-
-
 def list_unwithdrawn_candidates(round_: BlocRound) -> tuple[Candidate, ...]:
     slate = round_.slate if round_.second is None else round_.second.slate
     withdrawn_candidates = {withdrawal.candidate for withdrawal in round_.withdrawn}
     return tuple(candidate for candidate in slate if candidate not in withdrawn_candidates)
 
 
-def void_undecryptable_ballot(round_: BlocRound, act: Act) -> Step[BlocRound]:
-    """Void the ballot as if it had missed its quorum; no regulation covers undecryptable papers."""
-    if round_.second is not None and not round_.second.holds_again:
-        return record_ballot_tally(round_, ties.build_undecryptable_ballot_tally(round_.second, round_.ballot_id), act)
-    return _record_void_ballot(round_, RoundAct.MISS_COUNT, None, act, {"ballot": round_.ballot_id})
-
-
-def _require_permission(round_: BlocRound, round_act: RoundAct, act: Act) -> Permit[RoundAct, RoundStage]:
+def require_permission(round_: BlocRound, round_act: RoundAct, act: Act) -> Permit[RoundAct, RoundStage]:
     return PROCEDURE.permit(round_act, round_.stage, act.actor, build_role_scopes(round_), act.at, act.reason)
 
 
@@ -499,80 +434,3 @@ def is_undo_overtaken(round_: BlocRound, before: Nomination, after: Nomination) 
     comes_back = before.stage is NominationStage.WITHDRAWN and not after.is_closed
     has_given_up_place = comes_back and before.id in round_.withdrawn_late
     return has_missed_report or has_given_up_place or has_gone_on_without(round_, before)
-
-
-def list_open_tasks(round_: BlocRound) -> tuple[Task, ...]:
-    """List the open tasks of the units and the leader. Voters' tasks come from the ballot."""
-    invitations = _list_invitation_tasks(round_)
-    if tasks := list_confirmation_tasks(round_.paper_counts, round_.chain, build_role_scopes(round_), round_.bloc_name):
-        return *tasks, *invitations
-    leader = _find_leader_task(round_)
-    return *((*_list_unit_tasks(round_), leader) if leader else ()), *invitations
-
-
-def _list_invitation_tasks(round_: BlocRound) -> Iterator[Task]:
-    """Yield the tasks to send a nomination. The round is not told when one is done, so the query for tasks hides it."""
-    for dossier in list_awaited_winners(round_):
-        task = _build_unit_task(round_, NominationAct.PROPOSE, dossier.candidate.unit_id, dossier.due_at)
-        yield replace(task, since=dossier.since)
-    for invitation in round_.invited:
-        task = _build_unit_task(round_, NominationAct.PROPOSE, invitation.unit_id, invitation.due_at)
-        yield replace(task, since=invitation.at)
-
-
-def _list_unit_tasks(round_: BlocRound) -> Iterator[Task]:
-    if round_.stage is RoundStage.LAUNCHED:
-        for score_line in round_.voters:
-            if score_line.registration is None:
-                yield _build_unit_task(round_, RoundAct.REGISTER, score_line.unit_id, round_.registrations_due_at)
-    elif round_.stage is RoundStage.SCORING:
-        for score_line in round_.voters:
-            if score_line.self_score is None:
-                yield _build_unit_task(round_, RoundAct.SUBMIT_SELF_SCORE, score_line.unit_id, round_.scores_due_at)
-        for score_line in round_.scores:
-            if score_line.awaits_cross_check and (checker_id := round_.find_checker_id(score_line)):
-                check_task = _build_unit_task(round_, RoundAct.CROSS_CHECK_SCORE, checker_id, round_.scores_due_at)
-                yield replace(check_task, title=score_line.unit_name)
-
-
-def _find_leader_task(round_: BlocRound) -> Task | None:
-    until = None
-    match round_.stage:
-        case RoundStage.LAUNCHED if round_.review_due_at is not None:
-            act = RoundAct.REVIEW
-            until = round_.review_due_at
-        case RoundStage.LAUNCHED:
-            act = RoundAct.OPEN_SCORING
-            until = round_.scores_due_at
-        case RoundStage.SCORING:
-            act = RoundAct.ADOPT_SCORES
-        case RoundStage.ADOPTED:
-            act = RoundAct.OPEN_BALLOT
-        case RoundStage.TIED:
-            act = RoundAct.HOLD_SECOND_BALLOT if round_.needs_second_ballot else RoundAct.BREAK_TIE
-        case RoundStage.COUNTED:
-            act = RoundAct.REPORT
-        case _:
-            return None
-
-    return Task(
-        subject=round_.chain,
-        act=act.value,
-        role=Role.BLOC_LEADER,
-        scope_id=build_bloc_year_scope(round_.bloc_id, round_.year),
-        since=round_.stage_since,
-        until=until,
-        title=round_.bloc_name,
-    )
-
-
-def _build_unit_task(round_: BlocRound, act: StrEnum, unit_id: str, until: datetime | None) -> Task:
-    return Task(
-        subject=round_.chain,
-        act=act.value,
-        role=Role.UNIT_OFFICER,
-        scope_id=unit_id,
-        since=round_.stage_since,
-        until=until,
-        title=round_.bloc_name,
-    )

@@ -7,9 +7,9 @@ from datetime import date, datetime
 
 from suyton.domain.authority import BLOC_ROLES, Actor, Role
 from suyton.domain.ballot.ballot import Candidate, Withdrawal
-from suyton.domain.decision.state import build_ballot_candidate
 from suyton.domain.errors import NotAuthorised, ScoresSettled
 from suyton.domain.nomination.incidents import Outcome
+from suyton.domain.nomination.list_acts import build_ballot_candidate
 from suyton.domain.nomination.procedure import GRANTED_STAGES, NominationStage
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.nomination.time_limits import start_stage_clock

@@ -8,6 +8,7 @@ from suyton.domain.calendar import end_of_day, to_local_date
 from suyton.domain.errors import ListFact, MemberIsPresent, NotASeat
 from suyton.domain.procedure import drop_empty_values
 from suyton.domain.rules.award_rules import Station
+from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.sitting.state import Sitting
 from suyton.domain.units.organisation import Council, Seat
 
@@ -88,3 +89,9 @@ def build_seat_change_facts(before: Iterable[Seat], after: Iterable[Seat]) -> di
         "departed": "; ".join(name for account_id, name in old_names.items() if account_id not in new_names),
     }
     return drop_empty_values(facts)
+
+
+def compute_attendance_quorum(sitting: Sitting, rulebook: Rulebook) -> int:
+    """Return how many members must attend: the strictest quorum of the awards on the agenda."""
+    rules = (rulebook.award(item.award_id).council_ballot for item in sitting.agenda)
+    return max((1, *(rule.quorum.least_of(sitting.members) for rule in rules)))

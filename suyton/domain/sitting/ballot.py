@@ -7,8 +7,7 @@ from suyton.domain.ballot.ballot import AwardBallotRule, Ballot, Candidate, list
 from suyton.domain.ballot.paper_count import find_paper_count
 from suyton.domain.rules.award_rules import TieRule, VoteBy
 from suyton.domain.rules.rulebook import AwardRule, BallotRule, Rulebook
-from suyton.domain.sitting import agenda_items as sitting_items
-from suyton.domain.sitting import vote_entitlement
+from suyton.domain.sitting import agenda_items, vote_entitlement
 from suyton.domain.sitting.state import ItemVote, Sitting
 from suyton.domain.units.organisation import Seat
 
@@ -70,7 +69,7 @@ def current_sitting_ballot(sitting: Sitting, rulebook: Rulebook) -> Ballot | Non
         return None
     if sitting.vote_by is VoteBy.ONE_PAPER or sitting.second is not None:
         return build_council_ballot(sitting, rulebook)
-    vote = sitting_items.find_open_item_vote(sitting)
+    vote = agenda_items.find_open_item_vote(sitting)
     return None if vote is None else build_item_ballot(sitting, vote, rulebook)
 
 

@@ -7,8 +7,8 @@ import pytest
 
 from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.errors import Unrecordable
-from suyton.domain.nomination import state as nomination_state
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
+from suyton.domain.nomination.transitions import apply_nomination_act
 from suyton.domain.round.requests import SubmitSelfScore
 from suyton.ports import Notice
 from tests.adapters.persistence import samples
@@ -44,7 +44,7 @@ def test_a_step_of_a_nomination_locks_reads_and_writes_state_entry_and_head(data
     final_check = 2 if database.engine.dialect.name == "postgresql" else 1  # SQLite needs no lock of its own
     assert count(database, record, proposed) == 8 + final_check
     placing = samples.build_keyed_act("placed", SYSTEM_ACTOR)
-    placed = nomination_state.apply_nomination_act(proposed.state, NominationAct.PLACE_ON_SLATE, placing)
+    placed = apply_nomination_act(proposed.state, NominationAct.PLACE_ON_SLATE, placing)
     assert count(database, record, placed) == 5
     assert count(database, record, placed) == 3, "sent again, it only finds its receipt"
 

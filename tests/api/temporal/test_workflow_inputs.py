@@ -4,7 +4,7 @@ from api.services.temporal.workflow_starts import build_workflow_input
 from suyton.adapters.rules.archived_rulebooks import ArchivedRulebooks
 from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.rules.award_rules import Station
-from suyton.domain.sitting.sitting import take_withdrawn_item_off_agenda
+from suyton.domain.sitting.withdrawals import take_withdrawn_item_off_agenda
 from tests.factories.people_office import PeopleOffice
 from tests.fixtures.province import load_rule_packs
 

@@ -6,7 +6,7 @@ import pytest
 
 from suyton.domain.ballot.ballot import Choice
 from suyton.domain.sitting.procedure import SittingStage
-from suyton.domain.sitting.sitting import hide_uncounted_opinions
+from suyton.domain.sitting.redaction import hide_uncounted_opinions
 from suyton.domain.sitting.state import Opinion
 from tests.adapters.persistence.samples import NOW, new_nomination, new_sitting, tally
 

@@ -17,10 +17,11 @@ from suyton.domain.ballot.ties import SecondBallot
 from suyton.domain.nomination import incidents
 from suyton.domain.procedure import Step
 from suyton.domain.round import outgoing_signals
-from suyton.domain.round import state as year
+from suyton.domain.round.count import record_ballot_tally, void_undecryptable_ballot
 from suyton.domain.round.procedure import RoundStage
 from suyton.domain.round.requests import BreakTie, HoldSecondBallot, ReportRound
 from suyton.domain.round.state import BlocRound
+from suyton.domain.round.tasks import list_open_tasks
 from suyton.domain.rules.award_rules import PaperForm, TieRule
 from suyton.domain.rules.rulebook import BallotRule
 from tests.domain.cases import (
@@ -167,7 +168,7 @@ RULEBOOK = build_rulebook(build_award_rule(MERIT, bloc=build_tie_rule(times=1)))
 def build_tied_round() -> BlocRound:
     opened = replace(build_round(RoundStage.BALLOTING), slate=SLATE, ballot_id="r.b1", ballots_held=1)
     tally = count_first_ballot(RULEBOOK.award(MERIT).bloc_ballot)
-    return year.record_ballot_tally(opened, tally, build_act(SYSTEM_ACTOR)).state
+    return record_ballot_tally(opened, tally, build_act(SYSTEM_ACTOR)).state
 
 
 def hold_second_ballot(round_: BlocRound) -> BlocRound:
@@ -176,12 +177,12 @@ def hold_second_ballot(round_: BlocRound) -> BlocRound:
 
 def test_the_leader_is_awaited_for_the_second_ballot_and_then_holds_it():
     tied = build_tied_round()
-    assert [task.act for task in year.list_open_tasks(tied)] == ["hold_second_ballot"]
+    assert [task.act for task in list_open_tasks(tied)] == ["hold_second_ballot"]
     held = hold_second_ballot(tied)
     assert (held.stage, held.ballots_held) == (RoundStage.BALLOTING, 2)
     assert held.ballot_id.endswith(".b2")
     assert held.slate == SLATE
-    assert year.list_open_tasks(held) == ()
+    assert list_open_tasks(held) == ()
 
 
 def test_nobody_but_the_leader_holds_it_and_not_into_the_past():
@@ -198,9 +199,9 @@ def test_the_leader_chooses_only_once_the_second_ballot_was_held():
     assert due.value.facts == {"names": "Unit b, Unit c"}
     held = hold_second_ballot(build_tied_round())
     counted = build_second_count(held.second, held.ballot_id, votes=(6, 6))
-    still = year.record_ballot_tally(held, counted, build_act(SYSTEM_ACTOR)).state
+    still = record_ballot_tally(held, counted, build_act(SYSTEM_ACTOR)).state
     assert still.stage is RoundStage.TIED
-    assert [task.act for task in year.list_open_tasks(still)] == ["break_tie"]
+    assert [task.act for task in list_open_tasks(still)] == ["break_tie"]
     with pytest.raises(errors.TieBreakWrong):
         apply_request(still, BreakTie(LEADER, (B, C), "better"), RULEBOOK)
     broken = apply_request(still, BreakTie(LEADER, (B,), "better"), RULEBOOK).state
@@ -217,7 +218,7 @@ def test_with_room_for_all_who_are_left_the_leader_says_so_without_a_second_ball
 def record_second_count(round_: BlocRound, cast: int, votes: Sequence[int]) -> Step[BlocRound]:
     """The round once the second ballot under way is counted."""
     tally = build_second_count(round_.second, round_.ballot_id, votes, cast)
-    return year.record_ballot_tally(round_, tally, build_act(SYSTEM_ACTOR, "too few"))
+    return record_ballot_tally(round_, tally, build_act(SYSTEM_ACTOR, "too few"))
 
 
 def test_a_second_ballot_without_its_quorum_is_held_again_and_decides_nothing():
@@ -226,7 +227,7 @@ def test_a_second_ballot_without_its_quorum_is_held_again_and_decides_nothing():
         after = record_second_count(hold_second_ballot(tied), cast=4, votes=(4, 0))
         assert (after.entry.tag, after.entry.facts["cast"]) == ("bloc:ballot:quorum_missed", "4")
         assert (after.state.stage, after.state.tally) == (RoundStage.TIED, build_tied_round().tally)
-        assert [task.act for task in year.list_open_tasks(after.state)] == ["hold_second_ballot"]
+        assert [task.act for task in list_open_tasks(after.state)] == ["hold_second_ballot"]
         signals = dict(outgoing_signals.list_acts_on_count(after.state, count_first_ballot(build_tie_rule(times=1))))
         assert [*signals] == [B, C]
         assert {(signal.act, signal.outcome, signal.reason) for signal in signals.values()} == {
@@ -240,7 +241,7 @@ def test_a_second_ballot_without_its_quorum_is_held_again_and_decides_nothing():
 
 
 def test_a_second_ballot_that_cannot_be_opened_is_held_again_too():
-    void = year.void_undecryptable_ballot(
+    void = void_undecryptable_ballot(
         hold_second_ballot(build_tied_round()), build_act(SYSTEM_ACTOR, incidents.UNCOUNTED)
     )
     assert (void.state.stage, void.entry.tag) == (RoundStage.TIED, "bloc:ballot:uncounted")

@@ -12,11 +12,13 @@ from suyton.domain.ballot import ties
 from suyton.domain.ballot.ballot import LineResult, Tally, TallyLine
 from suyton.domain.errors import NotInTheChair, TieBreakWrong
 from suyton.domain.round import requests as round_requests
-from suyton.domain.round import state as year
+from suyton.domain.round import tasks as round_tasks
+from suyton.domain.round.count import record_ballot_tally
 from suyton.domain.round.procedure import RoundStage
 from suyton.domain.rules.award_rules import Ratio, TieRule
 from suyton.domain.sitting import requests as sitting_requests
-from suyton.domain.sitting import sitting as council
+from suyton.domain.sitting import tasks as sitting_tasks
+from suyton.domain.sitting.count import record_sitting_tally
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.state import Sitting
 from suyton.domain.units.organisation import Seat
@@ -133,9 +135,9 @@ LEADER = build_actor(Role.BLOC_LEADER)
 
 
 def test_a_bloc_waits_for_its_leader_to_break_the_tie_and_may_report_afterwards():
-    open_tie = year.record_ballot_tally(build_round(RoundStage.BALLOTING), TIED, build_act(SYSTEM_ACTOR)).state
+    open_tie = record_ballot_tally(build_round(RoundStage.BALLOTING), TIED, build_act(SYSTEM_ACTOR)).state
     assert open_tie.stage is RoundStage.TIED
-    (task,) = year.list_open_tasks(open_tie)
+    (task,) = round_tasks.list_open_tasks(open_tie)
     assert (task.act, task.role) == ("break_tie", Role.BLOC_LEADER)
     step = apply_request(open_tie, round_requests.BreakTie(LEADER, (get_candidate_id(1),), "Nổi trội hơn"), RULES)
     assert step.state.stage is RoundStage.COUNTED
@@ -151,14 +153,14 @@ def build_tied_sitting(present: Sequence[int]) -> Sitting:
     seats = tuple(Seat(f"uy-vien-{place:02}", f"Member {place}", post) for place, post in enumerate(posts, start=1))
     there = tuple(f"uy-vien-{place:02}" for place in present)
     voting = replace(build_sitting(SittingStage.VOTING), seats=seats, present=there)
-    return council.record_sitting_tally(voting, TIED, build_act(SYSTEM_ACTOR)).state
+    return record_sitting_tally(voting, TIED, build_act(SYSTEM_ACTOR)).state
 
 
 @pytest.mark.parametrize(("present", "chairing"), [((1, 2, 3), (1,)), ((2, 3), (2,)), ((3,), (1,)), ((1, 3), (1,))])
 def test_the_chair_breaks_a_councils_tie_and_the_vice_chair_where_the_chair_is_absent(present, chairing):
     open_tie = build_tied_sitting(present)
     assert open_tie.stage is SittingStage.TIED
-    awaited = [task.account_id for task in council.list_open_tasks(open_tie)]
+    awaited = [task.account_id for task in sitting_tasks.list_open_tasks(open_tie)]
     assert awaited == [f"uy-vien-{place:02}" for place in chairing]
     for place in (1, 2, 3):
         member = build_actor(Role.COUNCIL_MEMBER, account_id=f"uy-vien-{place:02}")
@@ -176,5 +178,5 @@ def test_the_chair_breaks_a_councils_tie_and_the_vice_chair_where_the_chair_is_a
 def test_a_tally_without_an_open_tie_concludes_at_once():
     line = TallyLine("n", "A", MERIT, yes=3, no=0, abstain=0, needed=2, result=LineResult.CARRIED)
     tally = Tally("b", electorate=3, cast=3, quorum_needed=2, quorum_met=True, lines=(line,))
-    after = council.record_sitting_tally(build_sitting(SittingStage.VOTING), tally, build_act(SYSTEM_ACTOR)).state
+    after = record_sitting_tally(build_sitting(SittingStage.VOTING), tally, build_act(SYSTEM_ACTOR)).state
     assert after.stage is SittingStage.CONCLUDED

@@ -7,8 +7,8 @@ import pytest
 from suyton.domain.authority import Appointment, Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.issuing import with_paper_signer_and_capacity
+from suyton.domain.decision.signers import get_signer_on_date
 from suyton.domain.decision.signing_assignments import grant_signing_authority, revoke_assignment
-from suyton.domain.decision.state import get_signer_on_date
 from suyton.domain.errors import DeadlineInPast, NoLiveAssignment, NotAuthorised, WrongStage
 from suyton.wording import Wording
 from tests.domain.cases import DAY, HOUR, NOW, PROVINCE, build_act, build_actor, build_assignment, build_decision

@@ -4,12 +4,9 @@ from dataclasses import replace
 
 import pytest
 
-from suyton.domain.decision.state import (
-    build_ballot_candidate,
-    check_all_at_stage,
-    check_same_award,
-)
+from suyton.domain.decision.drafting import check_same_award
 from suyton.domain.errors import MixedAwards, NominationNotReady
+from suyton.domain.nomination.list_acts import build_ballot_candidate, check_all_at_stage
 from suyton.domain.nomination.procedure import NominationStage
 from tests.domain.cases import FLAG, MERIT, build_nomination
 

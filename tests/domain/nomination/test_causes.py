@@ -3,7 +3,7 @@
 from suyton.domain.authority import Role
 from suyton.domain.decision import procedure as decision_procedure
 from suyton.domain.nomination import procedure as nomination_procedure
-from suyton.domain.nomination.entry_causes import BODY_TAGS_TO_LOAD, CAUSING_TAGS
+from suyton.domain.nomination.history.entry_causes import BODY_TAGS_TO_LOAD, CAUSING_TAGS
 from suyton.domain.round import procedure as round_procedure
 from suyton.domain.sitting import procedure as sitting_procedure
 

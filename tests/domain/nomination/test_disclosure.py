@@ -7,8 +7,8 @@ from suyton.adapters.persistence.tables.cases import NominationHistoryRow
 from suyton.domain.audit import UNMET_CONDITIONS_FACT, Entry, SealedEntry
 from suyton.domain.authority import Role
 from suyton.domain.nomination import requests as of_nomination
-from suyton.domain.nomination.as_of import rewind_nomination
 from suyton.domain.nomination.field_annotations import Past, ReadBy, map_field_disclosures, reset_undisclosed_fields
+from suyton.domain.nomination.history.as_of import rewind_nomination
 from suyton.domain.nomination.incidents import HoldCause, HoldConclusion
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.redaction import (

@@ -6,10 +6,11 @@ import pytest
 
 from suyton.domain import errors
 from suyton.domain.authority import SYSTEM_ACTOR, Role
-from suyton.domain.decision import outgoing_signals as decision_outcomes
-from suyton.domain.decision.state import build_ballot_candidate, build_recipients
+from suyton.domain.decision import outgoing_signals as decision_signals
+from suyton.domain.decision.drafting import build_recipients
 from suyton.domain.nomination import requests
 from suyton.domain.nomination.incidents import Complaint, HoldCause, HoldConclusion, RefusalGround
+from suyton.domain.nomination.list_acts import build_ballot_candidate
 from suyton.domain.nomination.notices import NominationNotices
 from suyton.domain.nomination.procedure import NominationStage as Stage
 from suyton.domain.nomination.signalled_acts import record_act_from_other_case
@@ -20,7 +21,7 @@ from suyton.domain.round.outgoing_signals import build_called_off_act
 from suyton.domain.round.procedure import RoundStage
 from suyton.domain.round.state import has_gone_on_without
 from suyton.domain.rules.award_rules import Limit, Station
-from suyton.domain.sitting import outgoing_signals as sitting_outcomes
+from suyton.domain.sitting import outgoing_signals as sitting_signals
 from tests.domain import cases
 from tests.domain.cases import AGENCY, DAY, NOW, SOURCE, build_actor, build_document, build_nomination
 from tests.domain.nomination.possible_requests import list_possible_requests
@@ -60,12 +61,12 @@ def appraise(*route, at=NOW):
 
 def put_in_draft(case):
     draft = replace(cases.build_decision(), recipients=build_recipients([case]), reason="Sửa căn cứ")
-    return receive_signal(case, decision_outcomes.list_acts_on_drafting(draft)), draft
+    return receive_signal(case, decision_signals.list_acts_on_drafting(draft)), draft
 
 
 def put_on_agenda(case):
     sitting = replace(cases.build_sitting(), agenda=(build_ballot_candidate(case),))
-    return receive_signal(case, sitting_outcomes.list_acts_on_convening(sitting)), sitting
+    return receive_signal(case, sitting_signals.list_acts_on_convening(sitting)), sitting
 
 
 def consult():
@@ -78,14 +79,14 @@ def consult():
 
 def test_a_draft_that_is_sent_back_starts_a_new_period():
     signing, draft = put_in_draft(appraise(Station.DECISION))
-    back = receive_signal(signing, decision_outcomes.list_acts_on_send_back(draft), WEEK_LATER)
+    back = receive_signal(signing, decision_signals.list_acts_on_send_back(draft), WEEK_LATER)
     assert back.due_at == appraise(Station.DECISION, at=WEEK_LATER).due_at is not None
     assert [task.until for task in list_open_tasks(back)] == [back.due_at]
 
 
 def test_a_cancelled_sitting_starts_a_new_period():
     listed, sitting = put_on_agenda(appraise(Station.COUNCIL))
-    back = receive_signal(listed, sitting_outcomes.list_acts_on_cancellation(sitting, "Trùng lịch"), WEEK_LATER)
+    back = receive_signal(listed, sitting_signals.list_acts_on_cancellation(sitting, "Trùng lịch"), WEEK_LATER)
     assert back.due_at == appraise(Station.COUNCIL, at=WEEK_LATER).due_at is not None
 
 
@@ -103,7 +104,7 @@ def test_an_undone_draft_gives_the_earlier_deadline_back():
     waiting = appraise(Station.DECISION)
     signing, draft = put_in_draft(waiting)
     back = receive_signal(
-        signing, decision_outcomes.list_acts_on_send_back(replace(draft, is_taken_back=True)), WEEK_LATER
+        signing, decision_signals.list_acts_on_send_back(replace(draft, is_taken_back=True)), WEEK_LATER
     )
     assert (back.clock, back.outcome) == (waiting.clock, "draft_taken_back")
 
@@ -112,13 +113,13 @@ def test_an_undone_draft_gives_the_earlier_deadline_back():
 def test_an_undone_convening_gives_the_earlier_deadline_and_warning_back(outcome, reason):
     waiting = replace(appraise(Station.COUNCIL), outcome=outcome, reason=reason)
     listed, sitting = put_on_agenda(waiting)
-    back = receive_signal(listed, sitting_outcomes.list_acts_on_undone_listing(sitting, [waiting.id]), WEEK_LATER)
+    back = receive_signal(listed, sitting_signals.list_acts_on_undone_listing(sitting, [waiting.id]), WEEK_LATER)
     assert (back.clock, back.outcome, back.reason) == (waiting.clock, outcome, reason)
 
 
 def test_the_warning_of_a_setback_ends_with_its_stage():
     signing, draft = put_in_draft(appraise(Station.DECISION))
-    back = receive_signal(signing, decision_outcomes.list_acts_on_send_back(draft))
+    back = receive_signal(signing, decision_signals.list_acts_on_send_back(draft))
     assert (back.outcome, back.reason) == ("sent_back_by_signer", "Sửa căn cứ")  # correct the legal basis
     again, _ = put_in_draft(back)
     assert (again.outcome, again.reason) == ("", "")
@@ -222,7 +223,7 @@ def test_whoever_was_to_answer_a_complaint_hears_that_it_was_undone():
 def test_an_undone_convening_names_the_earlier_sitting_again():
     waiting = replace(appraise(Station.COUNCIL), sitting_id="whose-vote-was-superseded")
     listed, sitting = put_on_agenda(waiting)
-    back = receive_signal(listed, sitting_outcomes.list_acts_on_undone_listing(sitting, [waiting.id]))
+    back = receive_signal(listed, sitting_signals.list_acts_on_undone_listing(sitting, [waiting.id]))
     assert back.sitting_id == waiting.sitting_id
 
 

@@ -10,7 +10,8 @@ from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.errors import CaseHeld
 from suyton.domain.nomination.incidents import Hold, HoldCause, HoldConclusion
 from suyton.domain.nomination.procedure import CLOSED_STAGES, NominationAct, NominationStage
-from suyton.domain.nomination.state import ACTS_BLOCKED_BY_HOLD, Nomination, apply_nomination_act
+from suyton.domain.nomination.state import Nomination
+from suyton.domain.nomination.transitions import ACTS_BLOCKED_BY_HOLD, apply_nomination_act
 from suyton.domain.procedure import Act
 from suyton.domain.rules.award_rules import Station
 from tests.domain.cases import NOW, build_actor, build_nomination

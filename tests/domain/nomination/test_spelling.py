@@ -7,7 +7,7 @@ import pytest
 from suyton.domain import errors
 from suyton.domain.authority import Role
 from suyton.domain.nomination.appraisal import build_nomination_subject
-from suyton.domain.nomination.as_of import rewind_nomination
+from suyton.domain.nomination.history.as_of import rewind_nomination
 from suyton.domain.nomination.nominee_details import Particulars
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.requests import CorrectSpelling, Resubmit, ReturnForSupplement

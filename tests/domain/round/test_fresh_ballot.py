@@ -17,7 +17,7 @@ from suyton.domain.nomination.state import Nomination
 from suyton.domain.nomination.tasks import list_open_tasks
 from suyton.domain.round import ballot as round_ballot
 from suyton.domain.round import outgoing_signals
-from suyton.domain.round import state as year
+from suyton.domain.round.count import record_ballot_tally
 from suyton.domain.round.procedure import RoundStage
 from suyton.domain.round.requests import OpenBallot, ReportRound
 from suyton.domain.round.state import BlocRound
@@ -58,7 +58,7 @@ def count_votes(round_: BlocRound, papers: int = 4, *, against: str = "") -> Blo
         for candidate in box.slate
     }
     tally = tally_ballot(box, [paper] * papers)
-    return year.record_ballot_tally(round_, tally, build_act(SYSTEM_ACTOR, "too few")).state
+    return record_ballot_tally(round_, tally, build_act(SYSTEM_ACTOR, "too few")).state
 
 
 def open_ballot(round_: BlocRound, *cases: Nomination) -> BlocRound:

@@ -8,7 +8,8 @@ import pytest
 from suyton.domain.authority import Role
 from suyton.domain.errors import AwardUnknown, NotAuthorised, PlanNeeded
 from suyton.domain.round.requests import LaunchYear, OpenRound, Register, ReviewYear
-from suyton.domain.round.state import BlocRound, list_open_tasks
+from suyton.domain.round.state import BlocRound
+from suyton.domain.round.tasks import list_open_tasks
 from suyton.domain.rules.award_rules import Citation, Limit, YearPlan
 from tests.domain.cases import MERIT, OTHER_UNIT, UNIT, UNITS, apply_request, build_actor, build_round, build_rulebook
 

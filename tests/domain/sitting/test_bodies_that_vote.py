@@ -6,12 +6,13 @@ import pytest
 
 from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.ballot.ballot import Tally
-from suyton.domain.decision import state as decision_state
 from suyton.domain.errors import NoSeats, NotForThisBody, ReasonMissing
+from suyton.domain.nomination.list_acts import check_all_routed_to_review_body
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.domain.round import state as year
+from suyton.domain.round.count import record_ballot_tally
 from suyton.domain.round.procedure import RoundAct, RoundStage
 from suyton.domain.round.requests import OpenBallot, ReportRound
+from suyton.domain.round.state import may_unit_be_candidate
 from suyton.domain.rules.award_rules import Ratio, Station
 from suyton.domain.rules.rulebook import CandidateRule
 from suyton.domain.sitting.procedure import SittingStage
@@ -75,10 +76,10 @@ def test_a_body_lists_only_what_the_route_gives_it(reviewed_by, sits, listed):
     route = (Station.APPRAISAL, reviewed_by, Station.DECISION)
     case = replace(build_nomination(NominationStage.AWAITING_COUNCIL), route=route)
     if listed:
-        decision_state.check_all_routed_to_review_body([case], sits)
+        check_all_routed_to_review_body([case], sits)
     else:
         with pytest.raises(NotForThisBody):
-            decision_state.check_all_routed_to_review_body([case], sits)
+            check_all_routed_to_review_body([case], sits)
 
 
 # --- a bloc's vote that comes to nothing -----------------------------------------------------------
@@ -104,7 +105,7 @@ def test_the_flags_ballot_by_table(yes, cast, quorum_met, result):
     """The top scorer alone stands, and may still lose: then the bloc puts nobody forward."""
     tally = vote_on_flag(yes, cast)
     assert (tally.quorum_met, tally.lines[0].result.value) == (quorum_met, result)
-    after = year.record_ballot_tally(build_round(RoundStage.BALLOTING), tally, build_act(SYSTEM_ACTOR, "Đã kiểm")).state
+    after = record_ballot_tally(build_round(RoundStage.BALLOTING), tally, build_act(SYSTEM_ACTOR, "Đã kiểm")).state
     assert after.stage is (RoundStage.COUNTED if quorum_met else RoundStage.ADOPTED)
 
 
@@ -113,8 +114,8 @@ def test_nobody_stands_in_for_a_top_scorer_who_lost():
         RoundStage.ADOPTED, (build_score_line(UNIT, final="98"), build_score_line(OTHER_UNIT, final="97"))
     )
     rules = build_rulebook(build_award_rule(FLAG, candidates=CandidateRule.TOP_SCORER))
-    assert year.may_unit_be_candidate(scored, FLAG, UNIT, rules)
-    assert not year.may_unit_be_candidate(scored, FLAG, OTHER_UNIT, rules)
+    assert may_unit_be_candidate(scored, FLAG, UNIT, rules)
+    assert not may_unit_be_candidate(scored, FLAG, OTHER_UNIT, rules)
 
 
 def test_a_bloc_without_its_quorum_votes_again_and_after_a_second_time_may_say_why_it_stops():
@@ -123,9 +124,7 @@ def test_a_bloc_without_its_quorum_votes_again_and_after_a_second_time_may_say_w
         opening = OpenBallot(LEADER, NOW + DAY, nominations=build_nominations_in_bloc())
         round_ = apply_request(round_, opening).state
         assert round_.ballot_id.endswith(f".b{number}")
-        round_ = year.record_ballot_tally(
-            round_, vote_on_flag(yes=2, cast=2), build_act(SYSTEM_ACTOR, "Không đủ")
-        ).state
+        round_ = record_ballot_tally(round_, vote_on_flag(yes=2, cast=2), build_act(SYSTEM_ACTOR, "Không đủ")).state
         assert round_.stage is RoundStage.ADOPTED
     with pytest.raises(ReasonMissing) as refusal:
         apply_request(round_, ReportRound(LEADER))

@@ -24,8 +24,8 @@ from suyton.domain.sitting.requests import (
     SetAsideItem,
     TakeBackSittingAct,
 )
-from suyton.domain.sitting.sitting import list_open_tasks
 from suyton.domain.sitting.state import Aside, Sitting, StandIn
+from suyton.domain.sitting.tasks import list_open_tasks
 from tests.domain.cases import NOW, apply_request, build_act, build_council_member, build_document, build_rulebook
 from tests.domain.sitting_cases import EVERY_YES, SECRETARY, VOTING, list_member_ids
 

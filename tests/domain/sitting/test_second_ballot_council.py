@@ -15,9 +15,10 @@ from suyton.domain.authority import SYSTEM_ACTOR, Actor
 from suyton.domain.ballot.ballot import Choice, tally_ballot
 from suyton.domain.sitting import outgoing_signals
 from suyton.domain.sitting import requests as of_sitting
-from suyton.domain.sitting import sitting as council
+from suyton.domain.sitting.count import record_missed_vote_quorum, record_sitting_tally, void_undecryptable_vote
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.state import Aside, Sitting
+from suyton.domain.sitting.tasks import list_open_tasks
 from suyton.domain.units.organisation import Council, Seat
 from tests.domain.cases import (
     DAY,
@@ -54,9 +55,7 @@ def build_tied_sitting() -> Sitting:
     voting = replace(VOTING, agenda=SLATE, seats=(replace(first_seat, post="chair"), *others))
     whole = {candidate.nomination_id: Choice.YES for candidate in SLATE}
     voting = apply_request(voting, of_sitting.GiveOpinion(ABSENT, whole), COUNCIL_BOOK).state
-    return council.record_sitting_tally(
-        voting, count_first_ballot(build_tie_rule(times=1)), build_act(SYSTEM_ACTOR)
-    ).state
+    return record_sitting_tally(voting, count_first_ballot(build_tie_rule(times=1)), build_act(SYSTEM_ACTOR)).state
 
 
 def hold_second_ballot(meeting: Sitting, actor: Actor = CHAIR) -> Sitting:
@@ -65,9 +64,7 @@ def hold_second_ballot(meeting: Sitting, actor: Actor = CHAIR) -> Sitting:
 
 def test_only_whoever_chairs_has_those_tied_voted_on_again():
     tied = build_tied_sitting()
-    assert [(task.act, task.account_id) for task in council.list_open_tasks(tied)] == [
-        ("hold_second_ballot", "uy-vien-01")
-    ]
+    assert [(task.act, task.account_id) for task in list_open_tasks(tied)] == [("hold_second_ballot", "uy-vien-01")]
     with pytest.raises(errors.NotInTheChair):
         hold_second_ballot(tied, build_council_member(2))
     with pytest.raises(errors.SecondBallotDue):
@@ -92,15 +89,13 @@ def test_exactly_those_who_may_settle_a_tie_have_its_task_whatever_becomes_of_th
             with suppress(errors.NotInTheChair):
                 apply_request(tied, of_sitting.HoldSecondBallot(actor, NOW + DAY, council=today), COUNCIL_BOOK)
                 allowed.add(("hold_second_ballot", actor.account_id))
-        assert {(task.act, task.account_id) for task in council.list_open_tasks(tied, today)} == (
-            allowed or {("cancel", "")}
-        )
+        assert {(task.act, task.account_id) for task in list_open_tasks(tied, today)} == (allowed or {("cancel", "")})
 
 
 def test_the_absent_are_asked_again_on_those_tied_alone():
     held = hold_second_ballot(build_tied_sitting())
     assert (len(held.first_opinions), held.opinions) == (1, ())
-    assert "uy-vien-13" in [task.account_id for task in council.list_open_tasks(held)]
+    assert "uy-vien-13" in [task.account_id for task in list_open_tasks(held)]
     with pytest.raises(errors.BallotPaperHasUnknownNames):
         apply_request(held, of_sitting.GiveOpinion(ABSENT, {A: Choice.YES}), COUNCIL_BOOK)
     answer = {B: Choice.YES, C: Choice.NO}
@@ -117,7 +112,7 @@ def test_no_item_is_set_aside_once_those_tied_are_voted_on_again():
 def test_the_second_ballot_concludes_the_sitting_with_the_rest_as_counted_before():
     held = hold_second_ballot(build_tied_sitting())
     tally = build_second_count(held.second, held.ballot_id, votes=(8, 6))
-    over = council.record_sitting_tally(held, tally, build_act(SYSTEM_ACTOR)).state
+    over = record_sitting_tally(held, tally, build_act(SYSTEM_ACTOR)).state
     assert over.stage is SittingStage.CONCLUDED
     assert over.tally
     assert list_results(over.tally) == ["carried", "carried", "over_quota", "below_threshold"]
@@ -132,11 +127,11 @@ def test_a_second_ballot_that_comes_to_nothing_is_held_again(is_opened):
     box = build_ballot(held.state.second.slate, electorate=ELECTORATE)
     missed = tally_ballot(replace(box, id=held.state.ballot_id), papers=())
     if is_opened:
-        void = council.record_missed_vote_quorum(held.state, missed, build_act(SYSTEM_ACTOR, "too few")).state
+        void = record_missed_vote_quorum(held.state, missed, build_act(SYSTEM_ACTOR, "too few")).state
     else:
-        void = council.void_undecryptable_vote(held.state, build_act(SYSTEM_ACTOR, "shut")).state
+        void = void_undecryptable_vote(held.state, build_act(SYSTEM_ACTOR, "shut")).state
     assert (void.stage, void.tally, void.opinions) == (SittingStage.TIED, build_tied_sitting().tally, ())
-    assert [task.act for task in council.list_open_tasks(void)] == ["hold_second_ballot"]
+    assert [task.act for task in list_open_tasks(void)] == ["hold_second_ballot"]
     signals = outgoing_signals.list_acts_on_count(void, count_first_ballot(build_tie_rule(times=1)))
     assert [(name, signal.act) for name, signal in signals] == [(B, "note_tie"), (C, "note_tie")]
     once_more = hold_second_ballot(void)

@@ -17,9 +17,12 @@ from suyton.domain.procedure import Step
 from suyton.domain.rules.award_rules import Station
 from suyton.domain.sitting import ballot as sitting_ballot
 from suyton.domain.sitting import requests as of_sitting
-from suyton.domain.sitting import sitting as council
+from suyton.domain.sitting.attendance import compute_attendance_quorum
+from suyton.domain.sitting.count import record_missed_vote_quorum, record_sitting_tally
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.state import Aside, Sitting
+from suyton.domain.sitting.tasks import list_open_tasks
+from suyton.domain.sitting.withdrawals import take_withdrawn_item_off_agenda
 from tests.domain.cases import (
     COUNCIL,
     DAY,
@@ -68,9 +71,9 @@ def test_with_the_quorum_the_vote_opens_for_those_present():
 
 
 def test_the_strictest_award_on_the_agenda_sets_the_quorum():
-    assert council.compute_attendance_quorum(CONVENED, COUNCIL_RULES) == 12
+    assert compute_attendance_quorum(CONVENED, COUNCIL_RULES) == 12
     merit_only = replace(CONVENED, agenda=CONVENED.agenda[1:])
-    assert council.compute_attendance_quorum(merit_only, COUNCIL_RULES) == 10
+    assert compute_attendance_quorum(merit_only, COUNCIL_RULES) == 10
 
 
 def test_one_member_short_of_the_quorum_puts_the_sitting_off():
@@ -116,9 +119,7 @@ def test_an_outsider_is_refused_before_the_list_of_members_is_looked_at():
 def test_a_sitting_whose_items_were_all_withdrawn_can_only_be_called_off():
     empty = CONVENED
     for item in CONVENED.agenda:
-        empty = council.take_withdrawn_item_off_agenda(
-            empty, item.nomination_id, build_act(SYSTEM_ACTOR, "withdrawn")
-        ).state
+        empty = take_withdrawn_item_off_agenda(empty, item.nomination_id, build_act(SYSTEM_ACTOR, "withdrawn")).state
     with pytest.raises(errors.NoCandidates):
         record_presence(empty, list_member_ids(count=15))
     assert apply_request(empty, of_sitting.Cancel(SECRETARY, "nothing left")).state.is_closed
@@ -133,7 +134,7 @@ def give_opinion(case: Sitting, number: int, choices: dict[str, Choice]) -> Sitt
 def test_an_absent_member_answers_in_writing_once():
     after = give_opinion(VOTING, number=13, choices=EVERY_YES)
     assert [opinion.account_id for opinion in after.opinions] == ["uy-vien-13"]
-    assert [task.account_id for task in council.list_open_tasks(after)] == ["uy-vien-14", "uy-vien-15"]
+    assert [task.account_id for task in list_open_tasks(after)] == ["uy-vien-14", "uy-vien-15"]
     with pytest.raises(errors.AlreadyVoted):
         give_opinion(after, number=13, choices=EVERY_YES)
 
@@ -178,7 +179,7 @@ def test_the_vote_is_kept_open_longer_but_never_shortened():
 
 def test_the_count_enters_papers_and_opinions_on_the_whole_membership():
     voted = give_opinion(VOTING, number=13, choices=EVERY_YES)
-    step = council.record_sitting_tally(
+    step = record_sitting_tally(
         voted,
         Tally("s-1.b1", electorate=15, cast=13, quorum_needed=12, quorum_met=True, lines=()),
         build_act(SYSTEM_ACTOR),
@@ -211,10 +212,10 @@ def test_a_sitting_in_its_vote_cannot_be_called_off_or_moved():
 
 
 def test_the_secretary_is_awaited_at_the_sitting():
-    (task,) = council.list_open_tasks(CONVENED)
+    (task,) = list_open_tasks(CONVENED)
     assert (task.role, task.scope_id) == (Role.COUNCIL_SECRETARY, COUNCIL)
     assert task.until == CONVENED.meets_at
-    assert council.list_open_tasks(build_sitting(SittingStage.CONCLUDED)) == ()
+    assert list_open_tasks(build_sitting(SittingStage.CONCLUDED)) == ()
 
 
 def test_where_too_few_vote_there_is_no_result_and_the_council_votes_again():
@@ -224,7 +225,7 @@ def test_where_too_few_vote_there_is_no_result_and_the_council_votes_again():
     papers = tuple(opinion.choices for opinion in voted.opinions)
     tally = tally_ballot(sitting_ballot.build_council_ballot(voted, COUNCIL_RULES), papers)
     assert (tally.cast, tally.quorum_needed, tally.quorum_met) == (2, 12, False)
-    missed = council.record_missed_vote_quorum(voted, tally, build_act(SYSTEM_ACTOR, "too few")).state
+    missed = record_missed_vote_quorum(voted, tally, build_act(SYSTEM_ACTOR, "too few")).state
     assert (missed.stage, missed.tally) == (SittingStage.CONVENED, tally)
     reopened = record_presence(missed, list_member_ids(count=13)).state
     assert (reopened.ballot_id, reopened.opinions, reopened.tally) == ("s-1.b2", (), None)

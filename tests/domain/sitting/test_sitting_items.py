@@ -13,7 +13,7 @@ from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.ballot.ballot import AwardBallotRule, LineResult, Tally, TallyLine
 from suyton.domain.nomination.incidents import HoldCause
 from suyton.domain.rules.award_rules import VoteBy, VotingForms
-from suyton.domain.sitting import agenda_items as sitting_items
+from suyton.domain.sitting import agenda_items
 from suyton.domain.sitting.agenda_items import merge_item_tallies
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.requests import CloseItem, OpenItem, RecordPresence, SetAsideItem
@@ -35,7 +35,7 @@ def open_item(case: Sitting, nomination: str) -> Sitting:
 
 
 def close_item(case: Sitting) -> Sitting:
-    return sitting_items.close_item_vote(case, case.ballot_id, build_act(SYSTEM_ACTOR)).state
+    return agenda_items.close_item_vote(case, case.ballot_id, build_act(SYSTEM_ACTOR)).state
 
 
 @pytest.mark.parametrize("stage", [SittingStage.CONVENED, SittingStage.VOTING])
@@ -68,17 +68,17 @@ def test_an_item_that_is_being_counted_cannot_be_set_aside():
 
 def test_a_sitting_whose_items_were_all_set_aside_before_its_vote_concludes_without_one():
     case = replace(VOTING, stage=SittingStage.CONVENED)
-    assert not sitting_items.is_whole_agenda_set_aside(case)
+    assert not agenda_items.is_whole_agenda_set_aside(case)
     empty = set_item_aside(set_item_aside(case, FIRST), SECOND)
-    assert sitting_items.is_whole_agenda_set_aside(empty)
+    assert agenda_items.is_whole_agenda_set_aside(empty)
     with pytest.raises(errors.NoCandidates):
         apply_request(empty, RecordPresence(SECRETARY, VOTING.present, NOW + DAY, NOW + DAY))
-    step = sitting_items.conclude_empty_sitting(empty, build_act(SYSTEM_ACTOR))
+    step = agenda_items.conclude_empty_sitting(empty, build_act(SYSTEM_ACTOR))
     assert (step.state.stage, step.entry.facts) == (SittingStage.CONCLUDED, {"set_aside": "2"})
 
 
 def test_a_list_all_of_which_was_withdrawn_is_not_taken_for_one_put_off():
-    assert not sitting_items.is_whole_agenda_set_aside(replace(VOTING, agenda=()))
+    assert not agenda_items.is_whole_agenda_set_aside(replace(VOTING, agenda=()))
 
 
 def test_each_item_has_a_ballot_of_its_own_and_one_is_open_at_a_time():
@@ -87,12 +87,12 @@ def test_each_item_has_a_ballot_of_its_own_and_one_is_open_at_a_time():
     with pytest.raises(errors.ItemOpen):
         open_item(case, SECOND)
     case = close_item(case)
-    assert sitting_items.find_open_item_vote(case) is None
+    assert agenda_items.find_open_item_vote(case) is None
     with pytest.raises(errors.ItemCounted):
         open_item(case, FIRST)
     case = open_item(case, SECOND)
     assert case.ballot_id == "s-1.i2"
-    assert sitting_items.list_items_not_put_to_vote(case) == ()
+    assert agenda_items.list_items_not_put_to_vote(case) == ()
 
 
 def test_an_item_put_off_in_its_vote_gives_its_ballots_number_to_no_other():
@@ -123,7 +123,7 @@ def test_ending_a_vote_that_has_ended_says_so():
 
 def test_items_that_were_not_reached_are_put_off_together():
     case = close_item(open_item(BY_ITEM, FIRST))
-    step = sitting_items.postpone_unreached_items(case, build_act(SYSTEM_ACTOR, "out of time"))
+    step = agenda_items.postpone_unreached_items(case, build_act(SYSTEM_ACTOR, "out of time"))
     assert [aside.item.nomination_id for aside in step.state.set_aside] == [SECOND]
     assert [item.nomination_id for item in step.state.agenda] == [FIRST]
 
@@ -137,12 +137,12 @@ def test_by_item_no_box_is_opened_with_the_sitting():
 
 def test_a_pack_may_fix_how_a_council_votes():
     free = build_rulebook()
-    assert sitting_items.choose_voting_form(free, requested=None) is VoteBy.ONE_PAPER
-    assert sitting_items.choose_voting_form(free, VoteBy.ITEM_BY_ITEM) is VoteBy.ITEM_BY_ITEM
+    assert agenda_items.choose_voting_form(free, requested=None) is VoteBy.ONE_PAPER
+    assert agenda_items.choose_voting_form(free, VoteBy.ITEM_BY_ITEM) is VoteBy.ITEM_BY_ITEM
     fixed = replace(free, voting_form=VotingForms.ITEM_BY_ITEM)
-    assert sitting_items.choose_voting_form(fixed, requested=None) is VoteBy.ITEM_BY_ITEM
+    assert agenda_items.choose_voting_form(fixed, requested=None) is VoteBy.ITEM_BY_ITEM
     with pytest.raises(errors.VotingFormFixed):
-        sitting_items.choose_voting_form(fixed, VoteBy.ONE_PAPER)
+        agenda_items.choose_voting_form(fixed, VoteBy.ONE_PAPER)
 
 
 def test_a_quota_holds_across_items_voted_on_one_by_one():

@@ -12,7 +12,8 @@ from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.ballot.paper_count import PaperVotes
 from suyton.domain.sitting import requests
 from suyton.domain.sitting.procedure import SittingStage
-from suyton.domain.sitting.sitting import list_open_tasks, record_withdrawal
+from suyton.domain.sitting.tasks import list_open_tasks
+from suyton.domain.sitting.withdrawals import record_withdrawal
 from tests.domain.cases import MERIT, NOW, apply_request, build_act, build_award_rule, build_document, build_rulebook
 from tests.domain.sitting_cases import CONVENED, SECRETARY, list_member_ids
 from tests.domain.tied_cases import SLATE, A, B, C, D, build_tie_rule, count_first_ballot

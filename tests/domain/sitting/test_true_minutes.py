@@ -9,7 +9,8 @@ from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.ballot.paper_count import PaperVotes
 from suyton.domain.rules.award_rules import AwardCategory
 from suyton.domain.sitting import count, requests
-from suyton.domain.sitting.sitting import list_open_tasks, record_withdrawal
+from suyton.domain.sitting.tasks import list_open_tasks
+from suyton.domain.sitting.withdrawals import record_withdrawal
 from tests.domain.ballot.paper_counts import ENTRY, STANDING_OFFICER
 from tests.domain.cases import MERIT, apply_request, build_act, build_award_rule, build_rulebook
 from tests.domain.sitting_cases import CONVENED, list_member_ids

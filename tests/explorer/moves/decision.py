@@ -5,13 +5,9 @@ from functools import partial
 
 from suyton.domain.authority import Role
 from suyton.domain.decision import issuing, requests
+from suyton.domain.decision.drafting import build_change_recipients, build_recipients, choose_grant_or_forward
 from suyton.domain.decision.procedure import DecisionAct, DecisionStage
-from suyton.domain.decision.state import (
-    DecisionKind,
-    build_change_recipients,
-    build_recipients,
-    choose_grant_or_forward,
-)
+from suyton.domain.decision.state import DecisionKind
 from suyton.domain.nomination.incidents import CancellationGround
 from suyton.domain.nomination.procedure import NominationStage
 from tests.domain import cases

@@ -5,7 +5,7 @@ from functools import partial
 
 from suyton.domain.ballot import paper_count, ties
 from suyton.domain.ballot.ballot import Choice
-from suyton.domain.decision.state import build_ballot_candidate
+from suyton.domain.nomination.list_acts import build_ballot_candidate
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.sitting import agenda_items, count, requests
 from suyton.domain.sitting.procedure import SittingAct, SittingStage

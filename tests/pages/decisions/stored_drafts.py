@@ -4,8 +4,8 @@ from dataclasses import replace
 
 from sqlalchemy.orm import Session
 
+from suyton.domain.decision.drafting import build_recipients
 from suyton.domain.decision.requests import Draft
-from suyton.domain.decision.state import build_recipients
 from suyton.domain.nomination.nominee_details import Particulars
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.procedure import Step

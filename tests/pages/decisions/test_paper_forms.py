@@ -11,10 +11,10 @@ import pytest
 from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.ballot.ballot import AwardBallotRule, Ballot, Candidate, Choice, LineResult, Tally, TallyLine, Voter
 from suyton.domain.round import requests as of_round
-from suyton.domain.round import state as round_state
+from suyton.domain.round.count import record_ballot_tally
 from suyton.domain.rules.award_rules import PaperForm
 from suyton.domain.sitting import requests as of_sitting
-from suyton.domain.sitting import sitting
+from suyton.domain.sitting.count import record_sitting_tally
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.wording import Wording
 from tests.factories.blanks import FLAG, MERIT
@@ -124,7 +124,7 @@ async def test_with_a_second_ballot_due_the_leader_is_offered_that_ballot_and_no
     rivals = (Candidate(f"n-{score.unit_id}", score.unit_id, score.unit_name, MERIT) for score in round_.scores[-2:])
     round_ = replace(round_, slate=(*round_.slate, *rivals))  # three for two places
     again = _to_be_voted_on_again(round_.slate)
-    populated.record_and_reload(round_state.record_ballot_tally(round_, again, populated.build_act(SYSTEM_ACTOR)))
+    populated.record_and_reload(record_ballot_tally(round_, again, populated.build_act(SYSTEM_ACTOR)))
     page = await open_as(recording_visitor, "so-tai-chinh", "/rounds/2024.kinh-te")
     # In English: "Only the tied nominations are voted on again"
     assert "Chỉ bỏ phiếu lại những đề nghị có số phiếu bằng nhau" in page.text
@@ -142,7 +142,7 @@ async def test_with_a_second_ballot_due_only_the_sittings_chair_is_offered_that_
     meeting = replace(populated.database.case_queries.get_sitting("s-2"), stage=SittingStage.VOTING, tally=None)
     meeting = replace(meeting, places_left={MERIT: 1})  # two for one place
     again = _to_be_voted_on_again(meeting.agenda)
-    populated.record_and_reload(sitting.record_sitting_tally(meeting, again, populated.build_act(SYSTEM_ACTOR)))
+    populated.record_and_reload(record_sitting_tally(meeting, again, populated.build_act(SYSTEM_ACTOR)))
     for login, offered in (("uy-vien-06", False), ("uy-vien-01", True)):
         page = await open_as(recording_visitor, login, "/sittings/s-2")
         assert ("hold_second_ballot" in page.acts) is offered

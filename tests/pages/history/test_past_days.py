@@ -12,8 +12,9 @@ import pytest
 
 from suyton.adapters.persistence.queries.nomination_filters import NominationFilter
 from suyton.domain.calendar import HANOI
+from suyton.domain.decision.drafting import build_recipients
 from suyton.domain.decision.requests import Draft, SendBack
-from suyton.domain.decision.state import DecisionKind, build_recipients
+from suyton.domain.decision.state import DecisionKind
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.procedure import Act
 from suyton.domain.round.requests import SubmitSelfScore

@@ -8,7 +8,7 @@ from io import BytesIO
 
 import pytest
 
-from suyton.domain.nomination.dossier_versions import sort_dossier_versions
+from suyton.domain.nomination.history.dossier_versions import sort_dossier_versions
 from suyton.domain.nomination.requests import Resubmit, ReturnForSupplement
 from tests.factories.blanks import MERIT
 from tests.pages.page_reading import drop_file_fields, read_page

@@ -9,7 +9,7 @@ import pytest
 
 from suyton.domain.errors import NothingToDispute
 from suyton.domain.round.requests import DisputeCheck
-from suyton.domain.round.score_sheet_requests import AdoptScoreTable, AdoptSheets, CrossCheckSheet, SubmitSelfSheet
+from suyton.domain.round.requests.score_sheets import AdoptScoreTable, AdoptSheets, CrossCheckSheet, SubmitSelfSheet
 from suyton.domain.round.score_table import Criterion, FinalSheet, SheetLine
 from suyton.domain.units.organisation import BlocYear
 from tests.api.callers import read_problem, sign_in_client

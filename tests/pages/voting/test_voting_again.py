@@ -10,15 +10,15 @@ import pytest
 
 from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.ballot.ballot import Choice, LineResult, tally_ballot
-from suyton.domain.decision import state as decision_state
 from suyton.domain.nomination import incidents
+from suyton.domain.nomination.list_acts import build_ballot_candidate
 from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.nomination.requests import AnswerComplaint, Complain
 from suyton.domain.round import ballot as round_ballot
 from suyton.domain.round import requests as of_round
-from suyton.domain.round import state as round_state
+from suyton.domain.round.count import record_ballot_tally
 from suyton.domain.round.procedure import RoundStage
-from suyton.domain.round.state import BlocRound
+from suyton.domain.round.state import BlocRound, Quota
 from tests.factories.blanks import FLAG, MERIT
 from tests.factories.registrar import Registrar
 from tests.pages.form_requests import SOON, SOON_UTC
@@ -35,7 +35,7 @@ def void_ballot(registrar: Registrar, round_: BlocRound) -> BlocRound:
     box = round_ballot.build_bloc_ballot(round_, registrar.rulebook)
     tally = tally_ballot(box, [{candidate.nomination_id: Choice.YES for candidate in box.slate}])
     act = registrar.build_act(SYSTEM_ACTOR, incidents.format_quorum_missed_reason(tally))
-    return registrar.record_and_reload(round_state.record_ballot_tally(round_, tally, act))
+    return registrar.record_and_reload(record_ballot_tally(round_, tally, act))
 
 
 async def test_the_leader_repeats_a_second_ballot_that_missed_its_quorum(recording_visitor, populated, recorded):
@@ -48,11 +48,9 @@ async def test_the_leader_repeats_a_second_ballot_that_missed_its_quorum(recordi
     rivals = [registrar.record_proposal(round_, unit_id, MERIT) for unit_id in ("so-cong-thuong", "so-tai-chinh")]
     rival_lines = [replace(tied_line, nomination_id=rival.id, unit_name=rival.unit_name) for rival in rivals]
     tied = replace(tally, lines=(tied_line, *rival_lines))
-    slate = (*round_.slate, *map(decision_state.build_ballot_candidate, rivals))
-    round_ = replace(round_, slate=slate, quotas=(round_state.Quota(MERIT, 2),))  # three for two places
-    round_ = registrar.record_and_reload(
-        round_state.record_ballot_tally(round_, tied, registrar.build_act(SYSTEM_ACTOR))
-    )
+    slate = (*round_.slate, *map(build_ballot_candidate, rivals))
+    round_ = replace(round_, slate=slate, quotas=(Quota(MERIT, 2),))  # three for two places
+    round_ = registrar.record_and_reload(record_ballot_tally(round_, tied, registrar.build_act(SYSTEM_ACTOR)))
     page = await open_as(recording_visitor, "so-tai-chinh", "/rounds/2024.kinh-te")
     assert "report_round" not in page.acts
     quota = replace(registrar.rulebook.award(MERIT).bloc_ballot, quota=2, second_ballots=1)

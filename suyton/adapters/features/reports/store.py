@@ -41,7 +41,7 @@ from suyton.domain.calendar import HANOI, end_of_day
 from suyton.domain.decision.review import RESTART_TAGS, count_signing_restarts
 from suyton.domain.features.reports.timeliness import Arrivals, KindTime, measure_award_processing_times
 from suyton.domain.ministry_tables import HonourCategory
-from suyton.domain.nomination.entry_causes import find_causing_chain_id
+from suyton.domain.nomination.history.entry_causes import find_causing_chain_id
 from suyton.domain.nomination.procedure import NominationAct, NominationStage, list_audit_tags
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.rules.award_rules import CommendationKind, Occupation, SubjectKind

@@ -32,7 +32,7 @@ from suyton.domain.nomination.reservations import (
 )
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.procedure import Step
-from suyton.domain.round import state as round_state
+from suyton.domain.round.state import is_undo_overtaken
 
 
 def reserve_nominations(session: Session, case_type: str, holder_chain: str, nomination_ids: Iterable[str]) -> None:
@@ -108,7 +108,7 @@ def check_undo_not_overtaken(session: Session, before: Nomination, step: Step[No
     """Refuse an undo if a sitting or decision has since reserved the nomination, or its round has gone on without it."""
     if step.entry.tag in UNDO_TAGS:
         round_ = session.scalar(select(RoundRow.state).filter_by(id=before.round_id).with_for_update(read=True))
-        if round_ and round_state.is_undo_overtaken(round_, before, step.state):
+        if round_ and is_undo_overtaken(round_, before, step.state):
             raise errors.ActedOnSince()
         for case_type, (awaiting, _, _) in LISTING_STAGES.items():
             key = (step.state.id, case_type)

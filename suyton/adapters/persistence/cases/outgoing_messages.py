@@ -5,20 +5,21 @@ from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.cases.messages import list_awaited_receivers, store_messages, store_signals
 from suyton.adapters.persistence.tables.cases import NominationRow, RoundRow
-from suyton.domain.decision import outgoing_signals as decision_outcomes
+from suyton.domain.decision import outgoing_signals as decision_signals
 from suyton.domain.decision.procedure import PROCEDURE as DECISIONS
 from suyton.domain.decision.procedure import DecisionAct
 from suyton.domain.decision.state import Decision
 from suyton.domain.errors import Unsettled
-from suyton.domain.nomination.as_of import PROPOSAL_TAGS
+from suyton.domain.nomination.history.as_of import PROPOSAL_TAGS
+from suyton.domain.nomination.outgoing_signals import list_messages_of_nomination
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.procedure import Step
-from suyton.domain.round import outgoing_signals as round_outcomes
+from suyton.domain.round import outgoing_signals as round_signals
 from suyton.domain.round.procedure import PROCEDURE as ROUNDS
 from suyton.domain.round.procedure import RoundAct
 from suyton.domain.round.state import BlocRound
-from suyton.domain.signals import ListChange, Signals, address_to_nominations, list_messages_of_nomination
-from suyton.domain.sitting import outgoing_signals as sitting_outcomes
+from suyton.domain.signals import ListChange, Signals, address_to_nominations
+from suyton.domain.sitting import outgoing_signals as sitting_signals
 from suyton.domain.sitting.procedure import PROCEDURE as SITTINGS
 from suyton.domain.sitting.state import Sitting
 
@@ -28,7 +29,7 @@ def store_messages_of_nomination(session: Session, before: Nomination | None, st
         # Wait for a report or a count that is being written. It then either sees this proposal, or is seen from here.
         round_ = session.scalar(select(RoundRow.state).filter_by(id=step.state.round_id).with_for_update(read=True))
         if round_ is not None:
-            missed_acts = round_outcomes.list_acts_on_late_dossier(round_, step.state)
+            missed_acts = round_signals.list_acts_on_late_dossier(round_, step.state)
             store_messages(session, address_to_nominations(missed_acts), step.entry.at)
     if before is not None:
         store_messages(session, list_messages_of_nomination(before, step.state), step.entry.at)
@@ -46,12 +47,12 @@ def store_messages_of_round(session: Session, before: BlocRound | None, step: St
         raise Unsettled()
 
     query = select(NominationRow.state).filter_by(round_id=round_.id).order_by(NominationRow.id)
-    nominations = tuple(session.scalars(query)) if act in round_outcomes.ACTS_READING_NOMINATIONS else ()
+    nominations = tuple(session.scalars(query)) if act in round_signals.ACTS_READING_NOMINATIONS else ()
     change = ListChange(act, before or round_, round_, nominations)
 
     # A message to a nomination that does not exist would wait for ever, and block the round's next ballot.
     missing_ids = list_missing_dossiers(session, round_)
-    for batch in round_outcomes.derive_signals(change):
+    for batch in round_signals.derive_signals(change):
         acts = [(receiver_id, list_act) for receiver_id, list_act in batch.acts if receiver_id not in missing_ids]
         store_signals(session, [Signals(acts, batch.reopens)], step.entry.at)
 
@@ -66,14 +67,14 @@ def list_missing_dossiers(session: Session, round_: BlocRound) -> set[str]:
 
 def store_messages_of_sitting(session: Session, before: Sitting | None, step: Step[Sitting]) -> None:
     change = ListChange(SITTINGS.get_act_of_tag(step.entry.tag), before or step.state, step.state)
-    store_signals(session, sitting_outcomes.derive_signals(change), step.entry.at)
+    store_signals(session, sitting_signals.derive_signals(change), step.entry.at)
 
 
 def store_messages_of_decision(session: Session, before: Decision, step: Step[Decision]) -> None:
     """Store the messages that a decision's act sends to its nominations. Call it after any number is assigned."""
     act = DECISIONS.get_act_of_tag(step.entry.tag)
     entry = step.entry
-    store_signals(session, decision_outcomes.derive_signals(ListChange(act, before, step.state)), entry.at)
+    store_signals(session, decision_signals.derive_signals(ListChange(act, before, step.state)), entry.at)
     if act in {DecisionAct.STRIKE, DecisionAct.LAPSE} and before.kind.takes_from_lists:
-        release = entry.facts["nomination"], decision_outcomes.build_release_act(step.state, entry.key)
+        release = entry.facts["nomination"], decision_signals.build_release_act(step.state, entry.key)
         store_signals(session, [Signals([release])], entry.at)

@@ -17,7 +17,8 @@ from suyton.domain.notices import Notice
 from suyton.domain.round import state as round_state
 from suyton.domain.round.notices import CALLS_TO_MEMBERS, RoundNotices, leave_out_ended_members
 from suyton.domain.round.procedure import STAGES_BEFORE_ADOPTION
-from suyton.domain.round.state import BlocRound, list_open_tasks
+from suyton.domain.round.state import BlocRound
+from suyton.domain.round.tasks import list_open_tasks
 from suyton.domain.task import Task, merge_alike_tasks
 
 

@@ -12,8 +12,8 @@ from suyton.adapters.persistence.tables.cases import SittingRow
 from suyton.adapters.persistence.transactions import Queries
 from suyton.domain.sitting.change_notices import announce_tie
 from suyton.domain.sitting.procedure import SittingStage
-from suyton.domain.sitting.sitting import list_open_tasks
 from suyton.domain.sitting.state import Sitting
+from suyton.domain.sitting.tasks import list_open_tasks
 from suyton.domain.task import Task, identify_task
 
 

@@ -8,7 +8,8 @@ from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.domain.audit import Entry
 from suyton.domain.authority import Author
 from suyton.domain.decision.procedure import ENTRY_CORRECTED, PROCEDURE, DecisionAct
-from suyton.domain.decision.state import Decision, check_not_drafted_by_signer
+from suyton.domain.decision.signers import check_not_drafted_by_signer
+from suyton.domain.decision.state import Decision
 from suyton.domain.procedure import Step
 
 _SIGNER_TAGS = {

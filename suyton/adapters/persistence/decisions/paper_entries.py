@@ -36,8 +36,8 @@ from suyton.domain.decision.signing_day import DraftHistory
 from suyton.domain.decision.state import Decision
 from suyton.domain.errors import DrafterCannotIssue, NumberTaken, ScanIsDraft, ScanTaken
 from suyton.domain.final_check.duplicate_awards import Progress
+from suyton.domain.nomination.history.vote_order import SIGNING_ORDER_TAGS
 from suyton.domain.nomination.state import Nomination
-from suyton.domain.nomination.vote_order import SIGNING_ORDER_TAGS
 from suyton.domain.procedure import Step
 
 

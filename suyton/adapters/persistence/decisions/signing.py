@@ -32,7 +32,8 @@ from suyton.domain.calendar import to_local_date
 from suyton.domain.decision.issuing import deduct_prize_already_paid, get_decision_date, is_signer_assigned_on
 from suyton.domain.decision.procedure import ENTRY_CORRECTED, NUMBER_RELEASED, RENUMBERED, DecisionStage
 from suyton.domain.decision.recipient_names import rename_recipients
-from suyton.domain.decision.state import Decision, Recipient, format_decision_number, has_signer_left
+from suyton.domain.decision.signers import has_signer_left
+from suyton.domain.decision.state import Decision, Recipient, format_decision_number
 from suyton.domain.procedure import Step
 
 

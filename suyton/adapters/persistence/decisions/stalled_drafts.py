@@ -21,9 +21,9 @@ from suyton.domain.authority import Role
 from suyton.domain.decision.notices import DecisionNotices
 from suyton.domain.decision.procedure import DecisionAct, DecisionStage
 from suyton.domain.decision.signing_mode import AllowedSigningMethods
-from suyton.domain.decision.state import (
+from suyton.domain.decision.state import Decision
+from suyton.domain.decision.tasks import (
     SIGNER_TASKS,
-    Decision,
     SignerAuthority,
     list_obsolete_draft_tasks,
     list_open_tasks,

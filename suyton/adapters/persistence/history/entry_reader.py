@@ -25,7 +25,7 @@ from suyton.adapters.persistence.transactions import Transactions
 from suyton.domain.audit import Entry, SealedEntry
 from suyton.domain.decision.redaction import redact_decision_entry
 from suyton.domain.decision.signatures import SIGNATURE_TAGS, read_recorded_signature
-from suyton.domain.nomination.entry_causes import (
+from suyton.domain.nomination.history.entry_causes import (
     BODY_TAGS_TO_LOAD,
     COUNCIL_COUNT_TAGS,
     find_causing_chain_id,

@@ -29,8 +29,8 @@ from suyton.domain.calendar import to_local_date
 from suyton.domain.consistency import nominations, votes
 from suyton.domain.invariants import Violation
 from suyton.domain.nomination.procedure import GRANTED_STAGES, NominationStage
-from suyton.domain.round import state as round_state
 from suyton.domain.round.state import BlocRound
+from suyton.domain.round.tasks import list_open_tasks
 from suyton.domain.sitting.procedure import OPENED, SittingStage
 from suyton.domain.sitting.state import Sitting
 from suyton.domain.task import Task
@@ -53,11 +53,9 @@ def _find_wrong_round_tasks(round_: BlocRound, stored_tasks: Collection[Task]) -
     endings = {line.unit_id: line.ended_on for line in round_.scores if line.ended_on}
     for day in endings.values():
         earlier_round = round_.with_endings({unit_id: end for unit_id, end in endings.items() if end < day})
-        if not any(
-            nominations.verify_stored_tasks(round_.chain, round_state.list_open_tasks(earlier_round), stored_tasks)
-        ):
+        if not any(nominations.verify_stored_tasks(round_.chain, list_open_tasks(earlier_round), stored_tasks)):
             return
-    yield from nominations.verify_stored_tasks(round_.chain, round_state.list_open_tasks(round_), stored_tasks)
+    yield from nominations.verify_stored_tasks(round_.chain, list_open_tasks(round_), stored_tasks)
 
 
 def find_round_violations(snapshot: Snapshot, ids: Sequence[str]) -> Iterator[Violation]:

@@ -50,7 +50,7 @@ def find_nomination_violations(snapshot: Snapshot, ids: Sequence[str]) -> Iterat
     honours = read_recorded_honours(session, cases)
     cancelled_chains = find_cancelled_award_chains(session, cases)
     is_listed = _make_listed_by_open_case_predicate(
-        session, {nominations.find_awaited_chain_id(case) for case in cases}
+        session, {nominations.find_chain_that_must_list(case) for case in cases}
     )
 
     for case in cases:
@@ -58,7 +58,7 @@ def find_nomination_violations(snapshot: Snapshot, ids: Sequence[str]) -> Iterat
         yield from nominations.verify_award_not_dated_too_early(case)
         fact = honours.get(build_honour_id(case))
         yield from records.verify_recorded_honour(case, fact, was_cancelled=case.chain in cancelled_chains)
-        if snapshot.has_no_recent_acts(case.chain, nominations.find_awaited_chain_id(case)):
+        if snapshot.has_no_recent_acts(case.chain, nominations.find_chain_that_must_list(case)):
             yield from nominations.verify_awaited_case_lists_it(case, is_listed=is_listed(case))
             yield from nominations.verify_outcome_notified(case, notices[case.chain])
 
@@ -119,7 +119,7 @@ def _make_listed_by_open_case_predicate(session: Session, chains: Collection[str
             listings.update((decision.chain, recipient.nomination_id) for recipient in decision.current_recipients)
 
     def is_listed(case: Nomination) -> bool:
-        awaited_chain = nominations.find_awaited_chain_id(case)
+        awaited_chain = nominations.find_chain_that_must_list(case)
         return awaited_chain in open_round_chains or (awaited_chain, case.id) in listings
 
     return is_listed

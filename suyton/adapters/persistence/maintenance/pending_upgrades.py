@@ -18,11 +18,12 @@ from suyton.domain import unsent_messages
 from suyton.domain.decision.procedure import ENTRY_ANNULLED, ENTRY_CORRECTED
 from suyton.domain.decision.state import DecisionKind
 from suyton.domain.nomination.candidature import MAX_ID_LENGTH
+from suyton.domain.nomination.outgoing_signals import build_withdrawal
 from suyton.domain.nomination.procedure import STAGES_THAT_LOST_DEADLINES
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.nomination.time_limits import has_lost_deadline
 from suyton.domain.round.state import BlocRound
-from suyton.domain.signals import Message, address_to_nominations, build_withdrawal, find_holding_chain
+from suyton.domain.signals import Message, address_to_nominations, find_chain_that_lists
 from suyton.domain.sitting.state import Sitting
 
 STORE_UNSENT_MESSAGES = "store_unsent_messages"
@@ -118,7 +119,7 @@ def _list_unsent_messages(session: Session, case: ListCase) -> list[Message]:
         reserved_nominations = [
             nomination
             for nomination in nominations
-            if nomination.id in reserved_ids or find_holding_chain(nomination) == case.chain
+            if nomination.id in reserved_ids or find_chain_that_lists(nomination) == case.chain
         ]
         if isinstance(case, Sitting):
             acts = unsent_messages.list_unsent_acts_of_sitting(case, reserved_nominations)

@@ -45,7 +45,7 @@ from suyton.adapters.persistence.tables.organisation import MovementRow
 from suyton.adapters.persistence.transactions import Queries, Transactions
 from suyton.domain.audit import Entry
 from suyton.domain.calendar import end_of_day, to_local_date
-from suyton.domain.nomination.as_of import PROPOSAL_TAGS, rewind_nomination
+from suyton.domain.nomination.history.as_of import PROPOSAL_TAGS, rewind_nomination
 from suyton.domain.nomination.procedure import CLOSED_STAGES
 from suyton.domain.nomination.state import Nomination
 

@@ -7,7 +7,8 @@ from suyton.domain import errors
 from suyton.domain.authority import Role
 from suyton.domain.citation_text import check_merit_length, normalize_merit
 from suyton.domain.decision.requests.base import OnDecision
-from suyton.domain.decision.state import Decision, check_role_may_sign, check_signer_or_chairman
+from suyton.domain.decision.signers import check_role_may_sign, check_signer_or_chairman
+from suyton.domain.decision.state import Decision
 from suyton.domain.endpoint import EXAMPLE_ID, Endpoint
 from suyton.domain.nomination.time_limits import signing_deadline
 from suyton.domain.procedure import Act, Change

@@ -6,7 +6,7 @@ from typing import Annotated
 from suyton.domain import errors
 from suyton.domain.authority import Assignment
 from suyton.domain.calendar import to_local_date
-from suyton.domain.decision import state as drafting
+from suyton.domain.decision.drafting import check_correction_or_cancellation, check_ready_for_decision
 from suyton.domain.decision.issuing import with_base_wage, with_recipients, with_signing_capacity
 from suyton.domain.decision.procedure import DecisionAct
 from suyton.domain.decision.requests.base import (
@@ -18,16 +18,9 @@ from suyton.domain.decision.requests.base import (
     mark_issued_and_maybe_published,
     with_first_golden_number,
 )
+from suyton.domain.decision.signers import check_actor_is_signer, check_role_may_sign, check_signer_or_drafting_office
 from suyton.domain.decision.stale_reads import CONTENT_CHANGED_FACT, does_preparation_change_content
-from suyton.domain.decision.state import (
-    Decision,
-    DecisionKind,
-    check_actor_is_signer,
-    check_cleared,
-    check_role_may_sign,
-    check_signer_or_drafting_office,
-    format_decision_number,
-)
+from suyton.domain.decision.state import Decision, DecisionKind, check_cleared, format_decision_number
 from suyton.domain.endpoint import Endpoint, example_file
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.nomination.time_limits import artefact_exchange_deadline, issue_deadline, signing_deadline
@@ -47,9 +40,9 @@ class NamedCases:
 
 def check_draft_nominations(decision: Decision, named_cases: NamedCases) -> None:
     if decision.kind.takes_from_lists:
-        drafting.check_ready_for_decision(named_cases.nominations, decision.award_id)
+        check_ready_for_decision(named_cases.nominations, decision.award_id)
     else:
-        drafting.check_correction_or_cancellation(decision, named_cases.referred, named_cases.nominations)
+        check_correction_or_cancellation(decision, named_cases.referred, named_cases.nominations)
 
 
 class Draft(OnDecision):

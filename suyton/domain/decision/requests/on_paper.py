@@ -17,14 +17,8 @@ from suyton.domain.decision.requests.base import (
     mark_issued_and_maybe_published,
     with_first_golden_number,
 )
-from suyton.domain.decision.state import (
-    AnnulmentRequest,
-    Decision,
-    Signer,
-    check_cleared,
-    check_role_may_sign,
-    format_decision_number,
-)
+from suyton.domain.decision.signers import check_role_may_sign
+from suyton.domain.decision.state import AnnulmentRequest, Decision, Signer, check_cleared, format_decision_number
 from suyton.domain.endpoint import Endpoint, example_file
 from suyton.domain.procedure import Act, Change, Step, build_case_step
 from suyton.domain.request import File, Files, LookedUp, Reason, Remark

@@ -14,13 +14,14 @@ from suyton.domain.endpoint import EXAMPLE_FILE, Endpoint
 from suyton.domain.nomination import appraisal, opinions
 from suyton.domain.nomination.appraisal import Judgement
 from suyton.domain.nomination.candidature import allows_new_attempt, find_contradicting_year
-from suyton.domain.nomination.dossier_versions import ADDED_FACT, REMOVED_FACT, build_file_id
+from suyton.domain.nomination.dossier import check_dossier_complete
+from suyton.domain.nomination.history.dossier_versions import ADDED_FACT, REMOVED_FACT, build_file_id
 from suyton.domain.nomination.incidents import AllowanceReason
 from suyton.domain.nomination.list_acts import record_dossier_arrival
 from suyton.domain.nomination.nominee_details import Honorific
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.requests.base import UNIT, OnNomination
-from suyton.domain.nomination.state import Nomination, check_dossier_complete, is_refused_for_papers
+from suyton.domain.nomination.state import Nomination, is_refused_for_papers
 from suyton.domain.procedure import Act, Change, Step, drop_empty_values
 from suyton.domain.record.claim_facts import ClaimFacts
 from suyton.domain.record.condition_measures import choose_initiatives

@@ -16,15 +16,15 @@ from suyton.domain.sitting.requests.changes import RecordDiffering as RecordDiff
 from suyton.domain.sitting.requests.changes import RecordStandIn as RecordStandIn
 from suyton.domain.sitting.requests.changes import SetAsideItem as SetAsideItem
 from suyton.domain.sitting.requests.changes import TakeBackSittingAct as TakeBackSittingAct
-from suyton.domain.sitting.requests.opening import EARLY_OPENING_MARGIN as EARLY_OPENING_MARGIN
-from suyton.domain.sitting.requests.opening import AddItems as AddItems
-from suyton.domain.sitting.requests.opening import Convene as Convene
-from suyton.domain.sitting.requests.opening import CorrectPresence as CorrectPresence
-from suyton.domain.sitting.requests.opening import RecordPresence as RecordPresence
-from suyton.domain.sitting.requests.opening import (
+from suyton.domain.sitting.requests.main_steps import EARLY_OPENING_MARGIN as EARLY_OPENING_MARGIN
+from suyton.domain.sitting.requests.main_steps import AddItems as AddItems
+from suyton.domain.sitting.requests.main_steps import Convene as Convene
+from suyton.domain.sitting.requests.main_steps import CorrectPresence as CorrectPresence
+from suyton.domain.sitting.requests.main_steps import RecordPresence as RecordPresence
+from suyton.domain.sitting.requests.main_steps import (
     compute_first_time_too_early_to_open as compute_first_time_too_early_to_open,
 )
-from suyton.domain.sitting.requests.opening import has_sitting_day_come as has_sitting_day_come
+from suyton.domain.sitting.requests.main_steps import has_sitting_day_come as has_sitting_day_come
 from suyton.domain.sitting.requests.voting import BreakTie as BreakTie
 from suyton.domain.sitting.requests.voting import CloseItem as CloseItem
 from suyton.domain.sitting.requests.voting import ConfirmPaperCount as ConfirmPaperCount

@@ -15,7 +15,7 @@ from suyton.domain.procedure import Act, Change, Permit, Step, undo_last_act
 from suyton.domain.request import File, LookedUp, Reason, Remark, Text
 from suyton.domain.rules.award_rules import StandIns, Station
 from suyton.domain.rules.rulebook import Rulebook
-from suyton.domain.sitting import agenda_items as sitting_items
+from suyton.domain.sitting import agenda_items
 from suyton.domain.sitting.procedure import SittingAct, SittingStage
 from suyton.domain.sitting.requests.base import (
     OnSitting,
@@ -128,7 +128,7 @@ class RecordDiffering(OnSitting):
         if not self.text.strip():
             raise errors.TextMissing()
         if self.nomination_id:
-            sitting_items.get_agenda_item(case, self.nomination_id)  # raises ItemUnknown
+            agenda_items.get_agenda_item(case, self.nomination_id)  # raises ItemUnknown
 
         opinion = DifferingOpinion(
             account_id=author_id,
@@ -162,7 +162,7 @@ class SetAsideItem(OnSitting):
 
     @classmethod
     def list_path_values(cls, case: Sitting) -> Mapping[str, str]:
-        return {item.nomination_id: item.unit_name for item in sitting_items.list_items_without_closed_vote(case)}
+        return {item.nomination_id: item.unit_name for item in agenda_items.list_items_without_closed_vote(case)}
 
     def check_before_accepting(self, case: Sitting, at: datetime) -> None:
         """Raise OnlyUnitWithdraws if the office tries to mark an item as withdrawn."""
@@ -170,11 +170,11 @@ class SetAsideItem(OnSitting):
             raise errors.OnlyUnitWithdraws()
 
     def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
-        item = sitting_items.get_agenda_item(case, self.nomination_id)
-        if self.counting or item not in sitting_items.list_items_without_closed_vote(case):
+        item = agenda_items.get_agenda_item(case, self.nomination_id)
+        if self.counting or item not in agenda_items.list_items_without_closed_vote(case):
             raise errors.ItemCounted(name=item.unit_name)
         hold_cause = (self.cause or HoldCause.INSPECTION) if self.way is Aside.HELD else None
-        after = sitting_items.set_item_aside(
+        after = agenda_items.set_item_aside(
             case, SetAside(item=item, way=self.way, reason=self.reason, at=act.at, cause=hold_cause)
         )
         return Change(after, {"nomination": self.nomination_id, "way": self.way.value})
@@ -259,7 +259,7 @@ class TakeBackSittingAct(OnSitting):
                 # An earlier release may have stored ``before`` without these.
                 asks_absent_only=case.asks_absent_only,
                 item_votes=tuple(
-                    sitting_items.find_item_vote(case, vote.nomination_id) or vote for vote in before.item_votes
+                    agenda_items.find_item_vote(case, vote.nomination_id) or vote for vote in before.item_votes
                 ),
             )
         return undo_last_act(case, before, permission, act)

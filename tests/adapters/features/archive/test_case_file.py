@@ -13,8 +13,8 @@ from suyton.__main__ import run
 from suyton.adapters.features.archive.case_file import NoCaseFile, build_case_file_zip, verify_case_file
 from suyton.adapters.persistence.database import Database
 from suyton.domain.documents import DocumentReference
-from suyton.domain.nomination import state as nomination_state
 from suyton.domain.nomination.procedure import NominationAct
+from suyton.domain.nomination.transitions import apply_nomination_act
 from suyton.domain.procedure import Act
 from suyton.transparency.signed_notes import LOG, SigningKey
 from suyton.transparency.witness_client import LogKeys
@@ -34,13 +34,11 @@ def case_file(sqlite_url: str, tmp_path: Path) -> Iterator[Path]:
     """Export the case file of a nomination that was proposed with a letter and returned."""
     with Database.connect(sqlite_url, hasher=QUICK_HASHER, log_keys=LogKeys(KEY)) as database:
         proposing = Act("k", build_officer("a"), NOW, attachments=(PAPER,))
-        proposed = nomination_state.apply_nomination_act(samples.new_nomination("a"), NominationAct.PROPOSE, proposing)
+        proposed = apply_nomination_act(samples.new_nomination("a"), NominationAct.PROPOSE, proposing)
         database.cases.record_nomination(proposed)
         database.cases.record_nomination(samples.build_proposal_step("b"))
         back = build_keyed_act("back", LEADER, reason="Thiếu\nchữ ký\x1b[2J")
-        database.cases.record_nomination(
-            nomination_state.apply_nomination_act(proposed.state, NominationAct.RETURN, back)
-        )
+        database.cases.record_nomination(apply_nomination_act(proposed.state, NominationAct.RETURN, back))
         proofs = database.transparency_log.build_inclusion_proofs([proposed.state.chain])
         file = tmp_path / "case.zip"
         with build_case_file_zip(proofs, KEY.public_key, [("letter.txt", BytesIO(LETTER))], b"%PDF") as packed:

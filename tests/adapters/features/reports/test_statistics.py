@@ -6,8 +6,8 @@ from datetime import UTC, date, datetime, timedelta
 from suyton.adapters.persistence.queries.nomination_filters import NominationFilter
 from suyton.adapters.persistence.queries.visibility import Visibility
 from suyton.domain.decision.issuing import with_recipients
-from suyton.domain.nomination import state as nomination_state
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
+from suyton.domain.nomination.transitions import apply_nomination_act
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.samples import NOW, add_to_now, build_keyed_act
 
@@ -61,7 +61,7 @@ def test_open_cases_are_counted_by_age_and_late_ones_by_month(database):
 def test_the_days_at_each_stage_come_from_the_audit_log(database):
     returned = samples.send_back(database, samples.propose(database), add_to_now(days=4))
     last = build_keyed_act("again", samples.build_officer("ban-dan-toc"), add_to_now(days=5))
-    again = nomination_state.apply_nomination_act(returned, NominationAct.RESUBMIT, last)
+    again = apply_nomination_act(returned, NominationAct.RESUBMIT, last)
     database.cases.record_nomination(samples.alter_step(again, stage=NominationStage.AWARDED))
     pace = database.case_queries.compute_statistics(NominationFilter(), datetime.now(UTC)).pace
     assert pace.cases == 1

@@ -2,7 +2,7 @@
 
 from suyton.adapters.persistence.database import Database
 from suyton.domain.authority import Role
-from suyton.domain.round.score_sheet_requests import ScoredStep, SubmitSelfSheet
+from suyton.domain.round.requests.score_sheets import ScoredStep, SubmitSelfSheet
 from suyton.domain.round.score_table import ScoreTable
 from suyton.domain.round.state import BlocRound
 from tests.adapters.persistence import samples

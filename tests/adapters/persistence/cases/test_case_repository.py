@@ -8,8 +8,8 @@ from suyton.adapters.persistence.history.entry_filters import HistoryFilter
 from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.ballot.ballot import Meeting
 from suyton.domain.errors import IdempotencyKeyReused, StaleRevision, Unknown
-from suyton.domain.nomination import state as nomination_state
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
+from suyton.domain.nomination.transitions import apply_nomination_act
 from suyton.domain.procedure import Act
 from suyton.domain.round.requests import ExtendScoring
 from tests.adapters.persistence import samples
@@ -60,9 +60,7 @@ def test_a_step_that_does_not_follow_the_stored_state_is_refused(database):
 
 def test_papers_that_leave_a_dossier_leave_the_table(database):
     case = samples.propose(database)
-    back = nomination_state.apply_nomination_act(
-        case, NominationAct.RETURN, build_keyed_act("k2", LEADER, reason="Thiếu")
-    )
+    back = apply_nomination_act(case, NominationAct.RETURN, build_keyed_act("k2", LEADER, reason="Thiếu"))
     other_paper = replace(samples.PAPER, sha256="ef" * 32)
     after = samples.alter_step(back, dossier=(other_paper,))
     database.cases.record_nomination(after)
@@ -134,7 +132,7 @@ def test_nominations_are_returned_in_the_order_requested(database):
 
 def test_the_workflow_records_acts_as_people_do(database):
     case = samples.propose(database)
-    slated = nomination_state.apply_nomination_act(case, NominationAct.PLACE_ON_SLATE, Act("w1", SYSTEM_ACTOR, NOW))
+    slated = apply_nomination_act(case, NominationAct.PLACE_ON_SLATE, Act("w1", SYSTEM_ACTOR, NOW))
     receipt = database.cases.record_nomination(slated)
     assert (receipt.sequence, receipt.stage) == (2, "in_ballot")
     assert database.case_queries.list_chain_entries(case.chain)[1].entry.role == Role.PROCESS

@@ -8,7 +8,6 @@ from suyton.adapters.persistence.database import Database
 from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.decision.requests import SendBack
 from suyton.domain.errors import ActedOnSince, CaseHeld, NominationNotReady, StaleRevision, Unknown
-from suyton.domain.nomination import state as nomination_state
 from suyton.domain.nomination.incidents import HoldCause, HoldConclusion
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.requests import (
@@ -21,6 +20,7 @@ from suyton.domain.nomination.requests import (
     TakeBack,
 )
 from suyton.domain.nomination.state import Nomination
+from suyton.domain.nomination.transitions import apply_nomination_act
 from suyton.domain.procedure import Act, LastAct
 from suyton.domain.sitting.requests import Cancel
 from tests.adapters.persistence import samples
@@ -100,7 +100,7 @@ def test_a_withdrawn_nomination_is_free_when_it_is_put_forward_again(database):
     unit = samples.build_officer(item.unit_id)
     listed = _apply_signal(database, item, NominationAct.PLACE_ON_AGENDA)
     gone = samples.move(database, listed, NominationAct.WITHDRAW, build_keyed_act("out", unit, reason="Xin rút"))
-    back = nomination_state.apply_nomination_act(gone, NominationAct.PROPOSE, build_keyed_act("in", unit))
+    back = apply_nomination_act(gone, NominationAct.PROPOSE, build_keyed_act("in", unit))
     ready = samples.alter_step(back, stage=NominationStage.AWAITING_COUNCIL)
     database.cases.record_nomination(ready)
     database.cases.record_sitting(samples.build_convene_step((ready.state,), "s-2"))

@@ -17,9 +17,9 @@ from suyton.domain.authority import Role
 from suyton.domain.bulk_acts import BulkAct, BulkActResult
 from suyton.domain.errors import ComplaintUnsettled, DossierDestroyed, KeptForGood, StillKept, Unknown
 from suyton.domain.features.history_import.model import HistoryImport, ImportStage
-from suyton.domain.nomination import state as nomination_state
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.requests import AnswerComplaint, Complain, DestroyDossier, KeepDossier
+from suyton.domain.nomination.transitions import apply_nomination_act
 from suyton.domain.procedure import Act
 from suyton.domain.record.fact_acts import FactStanding
 from suyton.domain.record.record import Discipline, FactKind
@@ -107,7 +107,7 @@ def test_the_name_of_whoever_was_refused_is_nowhere_afterwards(sqlite_database):
     case = replace(samples.new_nomination(), subject_id="1f2e3d", subject_name=NAME, summary=NAME)
     sqlite_database.uploads.record_upload(paper, officer.account_id, paper.name, NOW)
     proposing = Act("k1", officer, NOW, attachments=(paper,))
-    step = nomination_state.apply_nomination_act(case, NominationAct.PROPOSE, proposing)
+    step = apply_nomination_act(case, NominationAct.PROPOSE, proposing)
     refused = samples.alter_step(step, stage=NominationStage.REFUSED)
     repository.record_nomination(refused)
     measure = Discipline("warning", date(2022, 3, 4))

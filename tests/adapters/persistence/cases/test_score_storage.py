@@ -7,7 +7,7 @@ import pytest
 from sqlalchemy import delete, select, update
 
 from suyton.adapters.persistence.tables.cases import ScoreSheetRow, ScoreTableRow
-from suyton.domain.round.score_sheet_requests import AdoptSheets
+from suyton.domain.round.requests.score_sheets import AdoptSheets
 from suyton.domain.round.score_table import FinalSheet
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.cases.scored_rounds import apply_self_sheet, open_round_with_table, record_table

@@ -8,8 +8,8 @@ from suyton.adapters.documents.store import FolderStore
 from suyton.adapters.persistence.cases import writer as case_writer
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.history.entry_filters import HistoryFilter
-from suyton.domain.nomination import state as nomination_state
 from suyton.domain.nomination.procedure import NominationAct
+from suyton.domain.nomination.transitions import apply_nomination_act
 from suyton.domain.procedure import Act
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.decisions.bound_certificates import OWN
@@ -141,7 +141,7 @@ def test_a_document_that_is_gone_or_altered_is_found(database, tmp_path, monkeyp
     other = store.put(BytesIO(b"%PDF-2"), "application/pdf", "bao-cao.pdf", "achievement_report")
     proposing = Act("k1", build_officer(UNIT), NOW, attachments=(paper, other))
     new = samples.new_nomination()
-    database.cases.record_nomination(nomination_state.apply_nomination_act(new, NominationAct.PROPOSE, proposing))
+    database.cases.record_nomination(apply_nomination_act(new, NominationAct.PROPOSE, proposing))
     file = tmp_path / paper.sha256[:2] / paper.sha256
 
     def faults() -> list[str]:

@@ -20,7 +20,6 @@ from suyton.domain.errors import (
     SubjectElsewhere,
     Unknown,
 )
-from suyton.domain.nomination import state as nomination_state
 from suyton.domain.nomination.incidents import CancellationGround
 from suyton.domain.nomination.list_acts import ListAct
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
@@ -36,6 +35,7 @@ from suyton.domain.nomination.requests import (
 )
 from suyton.domain.nomination.signalled_acts import record_act_from_other_case
 from suyton.domain.nomination.state import Nomination
+from suyton.domain.nomination.transitions import apply_nomination_act
 from suyton.domain.procedure import Act, Step
 from suyton.domain.rules.award_rules import Station, SubjectKind
 from suyton.domain.units.organisation import Unit
@@ -57,7 +57,7 @@ CHAIN = f"subject:{UNIT}"
 
 
 def pass_appraisal(case: Nomination) -> Step[Nomination]:
-    return nomination_state.apply_nomination_act(
+    return apply_nomination_act(
         case, NominationAct.PASS_APPRAISAL, build_keyed_act(f"pass-{case.id}", STANDING_OFFICER)
     )
 
@@ -244,9 +244,7 @@ def apply_refusal(case: Nomination) -> Step[Nomination]:
 
 def withdrawn(case: Nomination) -> Step[Nomination]:
     unit = samples.build_officer(case.unit_id)
-    return nomination_state.apply_nomination_act(
-        case, NominationAct.WITHDRAW, build_keyed_act("out", unit, reason="Xin rút")
-    )
+    return apply_nomination_act(case, NominationAct.WITHDRAW, build_keyed_act("out", unit, reason="Xin rút"))
 
 
 @each_use

@@ -4,8 +4,8 @@ from dataclasses import replace
 
 import pytest
 
+from suyton.domain.decision.drafting import build_recipients
 from suyton.domain.decision.issuing import with_recipients
-from suyton.domain.decision.state import build_recipients
 from suyton.domain.errors import DomainError
 from suyton.domain.invariants import Invariant
 from suyton.domain.nomination.procedure import NominationStage

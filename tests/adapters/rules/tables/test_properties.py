@@ -21,7 +21,8 @@ from suyton.domain.nomination.procedure import (
     NominationAct,
     NominationStage,
 )
-from suyton.domain.nomination.state import ACTS_BLOCKED_BY_HOLD, Nomination, apply_nomination_act
+from suyton.domain.nomination.state import Nomination
+from suyton.domain.nomination.transitions import ACTS_BLOCKED_BY_HOLD, apply_nomination_act
 from suyton.domain.procedure import Act
 from suyton.domain.record.eligibility import judge_eligibility
 from suyton.domain.record.record import Answer, Honour, Rating, RatingLevel, RecordedHold

@@ -13,7 +13,8 @@ from suyton.domain.procedure import Act, Change, Scopes, Step, build_case_step
 from suyton.domain.request import Reason, Remark
 from suyton.domain.round import score_table, scores
 from suyton.domain.round.procedure import RoundAct
-from suyton.domain.round.requests import Adoption, Endings, OnRound
+from suyton.domain.round.requests.base import Endings, OnRound
+from suyton.domain.round.requests.main_steps import Adoption
 from suyton.domain.round.scores import FilledSheet, ScoredChange
 from suyton.domain.round.state import BlocRound, build_role_scopes
 from suyton.domain.rules.rulebook import Rulebook

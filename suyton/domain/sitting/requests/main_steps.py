@@ -9,17 +9,16 @@ from suyton.domain import errors
 from suyton.domain.ballot import paper_count
 from suyton.domain.ballot.ballot import build_meeting_audit_facts, build_meeting_place_and_tellers
 from suyton.domain.calendar import HANOI, check_deadline_in_future
-from suyton.domain.decision import state as decision_state
 from suyton.domain.endpoint import EXAMPLE_ID, Endpoint
+from suyton.domain.nomination.list_acts import build_ballot_candidate, check_ready_for_sitting
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.procedure import Act, Change, Step, build_case_step
 from suyton.domain.request import LookedUp
 from suyton.domain.rules.award_rules import VoteBy
 from suyton.domain.rules.list_rules import CaseRules, check_can_share_sitting
 from suyton.domain.rules.rulebook import Rulebook
-from suyton.domain.sitting import agenda_items as sitting_items
-from suyton.domain.sitting import attendance as sitting_people
-from suyton.domain.sitting import vote_entitlement
+from suyton.domain.sitting import agenda_items, attendance, vote_entitlement
+from suyton.domain.sitting.attendance import compute_attendance_quorum
 from suyton.domain.sitting.procedure import PROCEDURE, SittingAct
 from suyton.domain.sitting.requests.base import (
     OnSitting,
@@ -29,7 +28,6 @@ from suyton.domain.sitting.requests.base import (
     check_voting_open,
     postpone_sitting,
 )
-from suyton.domain.sitting.sitting import compute_attendance_quorum
 from suyton.domain.sitting.state import Guest, Sitting, require_permission
 from suyton.domain.units.organisation import Seat
 
@@ -50,7 +48,7 @@ class Convene(OnSitting):
         else:
             check_sitting_in_future(case.meets_at, act.at)
         if self.nominations is not None:
-            decision_state.check_ready_for_sitting(self.nominations, case.body)
+            check_ready_for_sitting(self.nominations, case.body)
 
         facts = {
             "meets_at": case.meets_at.isoformat(),
@@ -87,13 +85,13 @@ class AddItems(OnSitting):
     ]
 
     def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
-        if not sitting_items.can_add_items(case):
+        if not agenda_items.can_add_items(case):
             raise errors.ListVotedOn()
         if not self.nomination_ids:
             raise errors.NoCandidates()
 
         nominations = self.nominations or ()
-        decision_state.check_ready_for_sitting(nominations, case.body)
+        check_ready_for_sitting(nominations, case.body)
         if self.rulebook is not None:
             agenda_rules = CaseRules.for_awards(rulebook, (item.award_id for item in case.all_items))
             new_rules = CaseRules.for_awards(self.rulebook, (nomination.award_id for nomination in nominations))
@@ -103,7 +101,7 @@ class AddItems(OnSitting):
             if len(pack_ids) > 1:
                 raise errors.MixedRules(packs=", ".join(sorted(pack_ids)))
 
-        after = sitting_items.add_agenda_items(case, tuple(map(decision_state.build_ballot_candidate, nominations)))
+        after = agenda_items.add_agenda_items(case, tuple(map(build_ballot_candidate, nominations)))
         item_labels = (f"{after.numbers[nomination.id]}: {nomination.id}" for nomination in nominations)
         return Change(after, {"added": ", ".join(item_labels)})
 
@@ -170,16 +168,16 @@ class RecordPresence(WithCurrentSeats):
         permission = self.require_permission(case, act.at)
         check_not_already_held(case, self.act.value)
         present_ids = tuple(dict.fromkeys(self.present))  # a name given twice is one member
-        after = sitting_people.record_attendance(case, present_ids)
-        attendance = len(after.roll)
+        after = attendance.record_attendance(case, present_ids)
+        voter_count = len(after.roll)
         if not case.agenda:
             raise errors.NoCandidates()
 
         quorum = compute_attendance_quorum(case, rulebook)
-        facts = {"present": str(attendance), "quorum": str(quorum), "members": str(case.members)}
-        if attendance < quorum:
+        facts = {"present": str(voter_count), "quorum": str(quorum), "members": str(case.members)}
+        if voter_count < quorum:
             if self.postpone_to is None:
-                raise errors.NewTimeMissing(present=attendance, quorum=quorum)
+                raise errors.NewTimeMissing(present=voter_count, quorum=quorum)
             permission = require_permission(case, SittingAct.MISS_QUORUM, act)
             postponement = postpone_sitting(case, self.postpone_to, act)
             return build_case_step(case, postponement.state, permission, act, facts | dict(postponement.facts))
@@ -201,7 +199,7 @@ class RecordPresence(WithCurrentSeats):
 
         if ballot_id:
             facts["ballot"] = ballot_id
-        facts |= sitting_people.build_guest_and_stand_in_facts(after)
+        facts |= attendance.build_guest_and_stand_in_facts(after)
         return build_case_step(case, after, permission, act, facts | build_meeting_audit_facts(meeting))
 
 
@@ -222,13 +220,13 @@ class CorrectPresence(OnSitting):
 
     def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
         check_voting_open(case, act.at)
-        after = sitting_people.record_attendance(
+        after = attendance.record_attendance(
             vote_entitlement.freeze_closed_vote_rolls(case), tuple(dict.fromkeys(self.present))
         )
-        attendance = len(after.roll)
+        voter_count = len(after.roll)
         quorum = compute_attendance_quorum(case, rulebook)
-        if attendance < quorum:
-            raise errors.QuorumLost(present=attendance, quorum=quorum)
+        if voter_count < quorum:
+            raise errors.QuorumLost(present=voter_count, quorum=quorum)
 
         arrived_seats = [seat for seat in case.absent if seat not in after.absent]
         after = vote_entitlement.remove_scanned_opinions(after, *arrived_seats)
@@ -238,7 +236,7 @@ class CorrectPresence(OnSitting):
 
         arrived_names = (voter.name for voter in after.roll if voter not in case.roll)
         departed_names = (voter.name for voter in case.roll if voter not in after.roll)
-        facts = {"present": str(attendance), "came": ", ".join(arrived_names), "left": ", ".join(departed_names)}
+        facts = {"present": str(voter_count), "came": ", ".join(arrived_names), "left": ", ".join(departed_names)}
         return Change(after, {name: value for name, value in facts.items() if value})
 
 

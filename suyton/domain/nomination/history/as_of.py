@@ -6,9 +6,11 @@ from datetime import date, datetime
 
 from suyton.domain.audit import OLD_NAME_FACT, Entry
 from suyton.domain.documents import DocumentReference
-from suyton.domain.nomination.dossier_versions import list_removed_papers
+from suyton.domain.nomination.dossier import ACTS_ADDING_PAPERS, merge_dossier_papers
 from suyton.domain.nomination.field_annotations import Past, reset_undisclosed_fields
+from suyton.domain.nomination.history.dossier_versions import list_removed_papers
 from suyton.domain.nomination.incidents import LISTED_BY_MISTAKE, Complaint, Objection, Publication
+from suyton.domain.nomination.next_stage import find_stage_after_resubmission
 from suyton.domain.nomination.nominee_details import Particulars
 from suyton.domain.nomination.procedure import (
     CANCELLED_STAGES,
@@ -17,14 +19,8 @@ from suyton.domain.nomination.procedure import (
     NominationStage,
     list_audit_tags,
 )
-from suyton.domain.nomination.state import (
-    ACTS_ADDING_PAPERS,
-    DEFAULT_OUTCOMES,
-    Nomination,
-    act_sets_outcome,
-    find_stage_after_resubmission,
-    merge_dossier_papers,
-)
+from suyton.domain.nomination.state import Nomination
+from suyton.domain.nomination.transitions import DEFAULT_OUTCOMES, act_sets_outcome
 
 PROPOSAL_TAGS = list_audit_tags(NominationAct.PROPOSE)
 _SUMMARY_WRITING_TAGS = list_audit_tags(NominationAct.PROPOSE, NominationAct.RESUBMIT)

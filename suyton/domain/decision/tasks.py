@@ -1,0 +1,158 @@
+"""Derive from a decision's state who must act next."""
+
+from collections.abc import Collection
+from dataclasses import replace
+from enum import StrEnum
+
+from suyton.domain.authority import Author, Role
+from suyton.domain.decision.procedure import STAGES_AWAITING_SEAL, DecisionAct, DecisionStage
+from suyton.domain.decision.signing_mode import AllowedSigningMethods
+from suyton.domain.decision.state import AnnulmentRequest, Decision
+from suyton.domain.task import Task
+
+
+class SignerAuthority(StrEnum):
+    """Whether a draft's signer can sign for the province now, and if not, why."""
+
+    READY = "ready"
+    UNASSIGNED = "unassigned"
+    """A vice-chairman without a valid assignment from the Chairman."""
+    GONE = "gone"
+    """The signer no longer holds the role."""
+
+
+SIGN_ON_PAPER = "sign_on_paper"
+"""The signer's task if the province signs only on paper. It ends when the clerk enters the signed sheet."""
+
+
+SIGNER_TASKS = (DecisionAct.SIGN.value, SIGN_ON_PAPER)
+
+
+def list_signing_task_names(signing_methods: AllowedSigningMethods) -> tuple[str, ...]:
+    """List the signer's task and, if the draft is signed on paper, also the clerk's."""
+    signer_task = DecisionAct.SIGN.value if signing_methods.digital else SIGN_ON_PAPER
+    return (signer_task, DecisionAct.ISSUE_ON_PAPER.value) if signing_methods.requires_paper else (signer_task,)
+
+
+def list_open_tasks(
+    decision: Decision,
+    signer: SignerAuthority = SignerAuthority.READY,
+    methods: AllowedSigningMethods = AllowedSigningMethods(),
+) -> tuple[Task, ...]:
+    """List the open tasks of a decision.
+
+    Each reviewing body has a task in turn, then the signer, and then the records clerk. For a draft that is signed
+    on paper, the clerk's task begins with the signer's. If the signer cannot sign, the standing body has the task of
+    reassigning the draft.
+    """
+
+    def make_task(act: str, role: Role, scope_id: str, account_id: str = "") -> Task:
+        return Task(
+            subject=decision.chain,
+            act=str(act),
+            role=role,
+            scope_id=scope_id,
+            since=decision.stage_since,
+            until=decision.due_at,
+            account_id=account_id,
+            title=decision.title,
+        )
+
+    if decision.annulment_request is not None:
+        return _list_annulment_tasks(decision, decision.annulment_request)
+    if decision.stage in STAGES_AWAITING_SEAL:
+        return (make_task(DecisionAct.ISSUE, Role.RECORDS_CLERK, decision.province_id),)
+    if decision.stage is not DecisionStage.IN_SIGNING:
+        return ()
+    if step := decision.pending_review:
+        return (make_task(DecisionAct.CLEAR, Role.DRAFT_REVIEWER, step.body_id),)
+
+    signer_act, *clerk_acts = list_signing_task_names(methods)
+    signing_tasks = (
+        make_task(signer_act, decision.signer_role, decision.province_id, decision.signer_id),
+        *(make_task(act, Role.RECORDS_CLERK, decision.province_id) for act in clerk_acts),
+    )
+    reassignment_task = make_task(DecisionAct.REASSIGN, Role.STANDING_OFFICER, decision.standing_body_id)
+    match signer:
+        case SignerAuthority.READY:
+            return signing_tasks
+        case SignerAuthority.UNASSIGNED:
+            return (*signing_tasks, reassignment_task)
+        case SignerAuthority.GONE:
+            return (reassignment_task,)
+
+
+def list_review_tasks(draft: Decision, reviewers: Collection[Author]) -> tuple[Task, ...]:
+    """List the tasks of a draft under review, given today's reviewers of the body that has it.
+
+    If some of them may not review this draft, only the others get the task. If nobody at work may, the standing body
+    gets a task instead.
+    """
+    (body_task,) = list_open_tasks(draft)
+    free_reviewers = [reviewer for reviewer in reviewers if not draft.review.find_conflict(reviewer, draft.signer_id)]
+    absent_ids = {reviewer.in_place_of for reviewer in reviewers}
+    if all(reviewer.account_id in absent_ids for reviewer in free_reviewers):
+        return (build_take_back_task(draft),)
+    if len(free_reviewers) == len(reviewers):
+        return (body_task,)
+    account_ids = sorted({reviewer.account_id for reviewer in free_reviewers})
+    return tuple(replace(body_task, account_id=account_id) for account_id in account_ids)
+
+
+def build_take_back_task(draft: Decision) -> Task:
+    """Build the standing body's task for a draft that cannot get past its reviewers."""
+    return Task(
+        subject=draft.chain,
+        act=DecisionAct.TAKE_BACK.value,
+        role=Role.STANDING_OFFICER,
+        scope_id=draft.standing_body_id,
+        since=draft.stage_since,
+        until=draft.due_at,
+        title=draft.title,
+    )
+
+
+def list_obsolete_draft_tasks(change: Decision) -> tuple[Task, ...]:
+    """List the task for a correction or cancellation that cannot be issued: release its number, or send it back."""
+    if change.pending_review:
+        return (build_take_back_task(change),)
+
+    if change.stage is DecisionStage.NUMBERED:
+        act = DecisionAct.RELEASE_NUMBER
+        role = Role.RECORDS_CLERK
+        account_id = ""
+    else:
+        act = DecisionAct.SEND_BACK
+        role = change.signer_role
+        account_id = change.signer_id
+
+    return (
+        Task(
+            subject=change.chain,
+            act=act.value,
+            role=role,
+            scope_id=change.province_id,
+            since=change.stage_since,
+            until=None,
+            account_id=account_id,
+            title=change.title,
+        ),
+    )
+
+
+def _list_annulment_tasks(decision: Decision, request: AnnulmentRequest) -> tuple[Task, ...]:
+    """List an annulment task for the signer, and one for the Chairman in case the signer has left office."""
+    assignees = {decision.signer_role: decision.signer_id, Role.CHAIRMAN: ""}
+    return tuple(
+        Task(
+            subject=decision.chain,
+            act=DecisionAct.ANNUL_ENTRY.value,
+            role=role,
+            scope_id=decision.province_id,
+            since=request.at,
+            until=None,
+            account_id=account_id,
+            title=decision.title,
+        )
+        for role, account_id in assignees.items()
+    )

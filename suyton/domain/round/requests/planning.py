@@ -1,0 +1,82 @@
+"""The acts of a year that begins with a plan: launch it, register, review it at mid-year, and open scoring."""
+
+from dataclasses import replace
+from datetime import datetime
+
+from suyton.domain import errors
+from suyton.domain.calendar import check_deadline_in_future
+from suyton.domain.endpoint import Endpoint, example_file
+from suyton.domain.procedure import Act, Change, Scopes
+from suyton.domain.request import Files, Reason, Text
+from suyton.domain.round.plan import Registration, build_year_plan
+from suyton.domain.round.requests.base import OnRound
+from suyton.domain.round.state import BlocRound, build_role_scopes, with_unit_scores
+from suyton.domain.rules.rulebook import Rulebook
+
+
+class LaunchYear(OnRound):
+    """The bloc adopts its plan for the year, for its units to register under and sign."""
+
+    plan: Text
+    papers: Files = ()
+
+    def apply_change(self, case: BlocRound, act: Act, rulebook: Rulebook) -> Change[BlocRound]:
+        plan = build_year_plan(self.plan, self.papers, case.year, act.at, rulebook)
+        after = replace(case, plan=plan)
+        until = after.registrations_due_at
+        return Change(after, {"until": until.isoformat()} if until else {})
+
+
+class Register(OnRound):
+    """A unit registers its targets, and thereby signs the bloc's covenant.
+
+    It may register again until scoring opens. After the deadline it must give a reason.
+    """
+
+    unit_id: str
+    award_ids: tuple[str, ...]
+    targets: Text
+    reason: Reason = ""
+    endpoint = Endpoint("/registrations", "Register a unit's goals")
+    example = {"unit_id": "ban-dan-toc", "award_ids": ["provincial_emulation_flag"],
+               "targets": "100% thủ tục hành chính đúng hạn.", "reason": ""}  # fmt: skip
+    refusals = [errors.NotAMember, errors.AwardUnknown, errors.AwardForOthers, errors.ReasonMissing]
+
+    def get_role_scopes(self, case: BlocRound) -> Scopes:
+        return build_role_scopes(case, self.unit_id)
+
+    def apply_change(self, case: BlocRound, act: Act, rulebook: Rulebook) -> Change[BlocRound]:
+        until = case.registrations_due_at
+        if until and act.at > until and not self.reason.strip():
+            raise errors.ReasonMissing(act=self.act.value)
+        award_ids = tuple(rulebook.award(award_id).id for award_id in dict.fromkeys(self.award_ids))
+        registration = Registration(award_ids, self.targets, act.at)
+        after = with_unit_scores(case, replace(case.line(self.unit_id), registration=registration))
+        return Change(after, {"unit": self.unit_id, "aims": ", ".join(award_ids)})
+
+
+class ReviewYear(OnRound):
+    """The bloc records the mid-year review of its units' progress."""
+
+    findings: Text
+    minutes: Files = ()
+    endpoint = Endpoint("/review", "Review a bloc's round at half-time")
+    example = {"findings": "Tám trên mười đơn vị đạt tiến độ.", "minutes": [example_file("minutes", "bien-ban.pdf")]}
+
+    def apply_change(self, case: BlocRound, act: Act, rulebook: Rulebook) -> Change[BlocRound]:
+        plan = case.plan and case.plan.reviewed(self.findings, act.at)
+        return Change(replace(case, plan=plan))
+
+
+class OpenScoring(OnRound):
+    """At the end of the year, the leader opens self-scoring for the units."""
+
+    scores_due_at: datetime
+    endpoint = Endpoint("/scoring", "Open scoring")
+    example = {"scores_due_at": "2023-12-10T17:00:00+07:00"}
+    refusals = [errors.DeadlineInPast]
+
+    def apply_change(self, case: BlocRound, act: Act, rulebook: Rulebook) -> Change[BlocRound]:
+        check_deadline_in_future(self.scores_due_at, act.at)
+        facts = {"scores_due_at": self.scores_due_at.isoformat()}
+        return Change(replace(case, scores_due_at=self.scores_due_at), facts)

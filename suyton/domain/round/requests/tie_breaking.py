@@ -1,0 +1,64 @@
+"""The acts that settle a tie for the last place."""
+
+from dataclasses import replace
+from datetime import datetime
+from typing import Annotated
+
+from suyton.domain import errors
+from suyton.domain.ballot import paper_count, ties
+from suyton.domain.calendar import check_deadline_in_future
+from suyton.domain.endpoint import Endpoint
+from suyton.domain.procedure import Act, Change
+from suyton.domain.request import LookedUp, Reason
+from suyton.domain.round.requests.base import Endings, OnRound
+from suyton.domain.round.state import BlocRound, build_award_ballot_rule
+from suyton.domain.rules.rulebook import Rulebook
+
+
+class BreakTie(OnRound):
+    """The leader chooses, with a reason, which of the candidates tied for the last place are endorsed."""
+
+    nomination_ids: tuple[str, ...]
+    reason: Reason
+    gone: Annotated[tuple[str, ...], LookedUp] = ()
+    """Nominations that take no place, besides those that the round knows as withdrawn."""
+    endpoint = Endpoint("/tie", "Break a tie of the bloc's ballot", defaults={"nomination_ids": ()})
+    example = {"nomination_ids": ["2023.vhxh.ban-dan-toc.provincial_certificate_of_merit"],
+               "reason": "Thành tích nổi trội hơn trong phong trào chung"}  # fmt: skip
+    refusals = [errors.PaperCountPending, errors.TieBreakWrong, errors.SecondBallotDue]
+
+    def apply_change(self, case: BlocRound, act: Act, rulebook: Rulebook) -> Change[BlocRound]:
+        rules = {rule.id: build_award_ballot_rule(case, rule) for rule in rulebook.awards}
+        tally = ties.apply_chairs_tie_choice(case.tally, self.nomination_ids, rules, (*case.withdrawn_ids, *self.gone))
+        facts = {"ballot": tally.ballot_id, **ties.build_choice_facts(tally, self.nomination_ids), **tally.facts()}
+        return Change(replace(case, tally=tally), facts)
+
+    def check_before_accepting(self, case: BlocRound, at: datetime) -> None:
+        paper_count.check_no_count_pending(case.paper_counts)
+
+
+class HoldSecondBallot(OnRound):
+    """The leader opens a second ballot on the tied candidates, if the rule pack allows one."""
+
+    closes_at: datetime
+    gone: Annotated[tuple[str, ...], LookedUp] = ()
+    """See `BreakTie.gone`."""
+    holds_again: Annotated[bool, LookedUp] = True
+    """Whether a void second ballot is held again."""
+    endings: Endings = None
+    endpoint = Endpoint("/second-ballot", "Hold a second ballot in the bloc")
+    example = {"closes_at": "2023-12-20T17:00:00+07:00"}
+    refusals = [errors.PaperCountPending, errors.NoSecondBallot, errors.DeadlineInPast]
+
+    def apply_change(self, case: BlocRound, act: Act, rulebook: Rulebook) -> Change[BlocRound]:
+        rules = {rule.id: build_award_ballot_rule(case, rule) for rule in rulebook.awards}
+        second = ties.build_next_second_ballot(
+            case.tally, case.slate, rules, case.second, (*case.withdrawn_ids, *self.gone)
+        )
+        check_deadline_in_future(self.closes_at, act.at)
+        second = replace(second, holds_again=self.holds_again)
+        after = replace(case.with_endings(self.endings).with_next_ballot(self.closes_at), second=second)
+        return Change(after, {"ballot": after.ballot_id, **second.facts(self.closes_at)})
+
+    def check_before_accepting(self, case: BlocRound, at: datetime) -> None:
+        paper_count.check_no_count_pending(case.paper_counts)

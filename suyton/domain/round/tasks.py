@@ -1,0 +1,90 @@
+"""Derive from a round's state who must act next."""
+
+from collections.abc import Iterator
+from dataclasses import replace
+from datetime import datetime
+from enum import StrEnum
+
+from suyton.domain.authority import Role, build_bloc_year_scope
+from suyton.domain.ballot.paper_count import list_confirmation_tasks
+from suyton.domain.nomination.procedure import NominationAct
+from suyton.domain.round.procedure import RoundAct, RoundStage
+from suyton.domain.round.state import BlocRound, build_role_scopes, list_awaited_winners
+from suyton.domain.task import Task
+
+
+def list_open_tasks(round_: BlocRound) -> tuple[Task, ...]:
+    """List the open tasks of the units and the leader. Voters' tasks come from the ballot."""
+    invitations = _list_invitation_tasks(round_)
+    if tasks := list_confirmation_tasks(round_.paper_counts, round_.chain, build_role_scopes(round_), round_.bloc_name):
+        return *tasks, *invitations
+    leader = _find_leader_task(round_)
+    return *((*_list_unit_tasks(round_), leader) if leader else ()), *invitations
+
+
+def _list_invitation_tasks(round_: BlocRound) -> Iterator[Task]:
+    """Yield the tasks to send a nomination. The round is not told when one is done, so the query for tasks hides it."""
+    for dossier in list_awaited_winners(round_):
+        task = _build_unit_task(round_, NominationAct.PROPOSE, dossier.candidate.unit_id, dossier.due_at)
+        yield replace(task, since=dossier.since)
+    for invitation in round_.invited:
+        task = _build_unit_task(round_, NominationAct.PROPOSE, invitation.unit_id, invitation.due_at)
+        yield replace(task, since=invitation.at)
+
+
+def _list_unit_tasks(round_: BlocRound) -> Iterator[Task]:
+    if round_.stage is RoundStage.LAUNCHED:
+        for score_line in round_.voters:
+            if score_line.registration is None:
+                yield _build_unit_task(round_, RoundAct.REGISTER, score_line.unit_id, round_.registrations_due_at)
+    elif round_.stage is RoundStage.SCORING:
+        for score_line in round_.voters:
+            if score_line.self_score is None:
+                yield _build_unit_task(round_, RoundAct.SUBMIT_SELF_SCORE, score_line.unit_id, round_.scores_due_at)
+        for score_line in round_.scores:
+            if score_line.awaits_cross_check and (checker_id := round_.find_checker_id(score_line)):
+                check_task = _build_unit_task(round_, RoundAct.CROSS_CHECK_SCORE, checker_id, round_.scores_due_at)
+                yield replace(check_task, title=score_line.unit_name)
+
+
+def _find_leader_task(round_: BlocRound) -> Task | None:
+    until = None
+    match round_.stage:
+        case RoundStage.LAUNCHED if round_.review_due_at is not None:
+            act = RoundAct.REVIEW
+            until = round_.review_due_at
+        case RoundStage.LAUNCHED:
+            act = RoundAct.OPEN_SCORING
+            until = round_.scores_due_at
+        case RoundStage.SCORING:
+            act = RoundAct.ADOPT_SCORES
+        case RoundStage.ADOPTED:
+            act = RoundAct.OPEN_BALLOT
+        case RoundStage.TIED:
+            act = RoundAct.HOLD_SECOND_BALLOT if round_.needs_second_ballot else RoundAct.BREAK_TIE
+        case RoundStage.COUNTED:
+            act = RoundAct.REPORT
+        case _:
+            return None
+
+    return Task(
+        subject=round_.chain,
+        act=act.value,
+        role=Role.BLOC_LEADER,
+        scope_id=build_bloc_year_scope(round_.bloc_id, round_.year),
+        since=round_.stage_since,
+        until=until,
+        title=round_.bloc_name,
+    )
+
+
+def _build_unit_task(round_: BlocRound, act: StrEnum, unit_id: str, until: datetime | None) -> Task:
+    return Task(
+        subject=round_.chain,
+        act=act.value,
+        role=Role.UNIT_OFFICER,
+        scope_id=unit_id,
+        since=round_.stage_since,
+        until=until,
+        title=round_.bloc_name,
+    )
