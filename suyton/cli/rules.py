@@ -152,7 +152,7 @@ def _list_warnings(packs: RulePacks, today: date) -> Iterator[str]:
     for pack in packs.list_source_packs():
         if pack.edition_id in current_edition_ids:
             for award in list_unreached_awards(pack):
-                award_ids_by_path_and_reason.setdefault((award.default_path, award.why), []).append(award.award_id)
+                award_ids_by_path_and_reason.setdefault((award.default_path, award.reason), []).append(award.award_id)
 
     language = get_console_language()
     wording = load_wording_with_awards(language, packs.list_source_packs())

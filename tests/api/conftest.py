@@ -5,9 +5,9 @@ import pytest
 
 from suyton.adapters.rules.archived_rulebooks import archive_rulebooks
 from tests.api.callers import sign_in_client
-from tests.fixtures.province import load_rule_packs
-from tests.fixtures.service import run_service
-from tests.fixtures.temporal import start_time_skipping_server
+from tests.environments.province import load_rule_packs
+from tests.environments.service import run_service
+from tests.environments.temporal import start_time_skipping_server
 from tests.provinces.province import Province
 
 

@@ -13,9 +13,9 @@ from sqlalchemy.exc import OperationalError
 from suyton.adapters.temporal.connection import connect
 from suyton.domain.errors import Unrecordable
 from tests.api.callers import API, read_problem, sign_in_client
+from tests.environments.province import PASSWORD
+from tests.environments.service import NO_SERVER, build_application, build_test_settings
 from tests.factories.databases import set_up_province
-from tests.fixtures.province import PASSWORD
-from tests.fixtures.service import NO_SERVER, build_application, build_test_settings
 
 OUTAGE = OperationalError("SELECT 1", {}, ConnectionError())
 

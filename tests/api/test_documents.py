@@ -8,8 +8,8 @@ from collections.abc import AsyncIterator
 from urllib.parse import quote
 
 from tests.api.callers import API, read_problem, sign_in_client
+from tests.environments.service import NO_SERVER, UPLOAD_LIMIT_MB
 from tests.factories.databases import set_up_province
-from tests.fixtures.service import NO_SERVER, UPLOAD_LIMIT_MB
 from tests.support.in_process import build_app, open_http_client
 from tests.support.papers.plain_papers import build_plain_pdf
 

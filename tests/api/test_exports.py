@@ -13,7 +13,7 @@ from fastapi import FastAPI
 from api.services.rate_limits import MAX_CONCURRENT_EXPORTS
 from api.web.container import Container
 from tests.api.callers import API, read_problem
-from tests.fixtures.province import PASSWORD
+from tests.environments.province import PASSWORD
 
 
 async def test_an_export_over_the_concurrency_limit_must_be_retried_later(client_without_temporal):

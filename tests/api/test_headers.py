@@ -16,9 +16,9 @@ from suyton.adapters.persistence.accounts.credentials import Credentials
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.temporal.connection import connect
 from tests.api.callers import API
+from tests.environments.province import PASSWORD
+from tests.environments.service import NO_SERVER, build_application, build_test_settings
 from tests.factories.databases import set_up_province
-from tests.fixtures.province import PASSWORD
-from tests.fixtures.service import NO_SERVER, build_application, build_test_settings
 from tests.support.papers.plain_papers import build_plain_pdf
 
 CHAIRMAN = {"login": "chu-tich", "password": PASSWORD}

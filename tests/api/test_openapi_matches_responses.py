@@ -16,8 +16,8 @@ import pytest
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.temporal.connection import connect
 from tests.api.callers import API, FLAG, ApiClient, Json, make_unique_key, sign_in_client
+from tests.environments.service import NO_SERVER, Service, build_application
 from tests.factories.databases import LOG_KEYS, QUICK_HASHER
-from tests.fixtures.service import NO_SERVER, Service, build_application
 from tests.support.openapi import list_problem_codes
 from tests.support.papers.plain_papers import build_plain_pdf
 

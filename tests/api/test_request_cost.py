@@ -12,8 +12,8 @@ from sqlalchemy import event
 
 from suyton.adapters.monitoring.logs import request_id
 from tests.api.callers import sign_in_client
-from tests.fixtures.service import run_service
-from tests.fixtures.temporal import running_dev_server
+from tests.environments.service import run_service
+from tests.environments.temporal import running_dev_server
 
 MOST = {
     "first use of a token": (4, 2),

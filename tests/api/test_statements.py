@@ -10,8 +10,8 @@ from suyton.adapters.persistence.database import Database
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.procedure import CaseT, Step
 from tests.adapters.persistence import samples
+from tests.environments.province import load_rule_packs
 from tests.factories.databases import set_up_province
-from tests.fixtures.province import load_rule_packs
 from tests.support.in_process import build_app, open_http_client
 from tests.support.statements import capture_statements
 

@@ -83,3 +83,14 @@ def test_a_test_that_needs_more_than_python_counts_as_slow(tmp_path):
     run = run_without_postgresql(tmp_path, "-m", "not slow")
     assert "1 passed, 1 deselected" in run.stdout
     assert "NOT RUN" not in run.stdout, "nothing is missing for what was asked"
+
+
+def test_the_fixtures_load_no_heavy_library_before_a_test_needs_it():
+    script = """
+import importlib, sys, tests.conftest
+for plugin in tests.conftest.pytest_plugins:
+    importlib.import_module(plugin)
+print(*{"fastapi", "playwright", "pyhanko", "sqlalchemy", "temporalio"} & set(sys.modules))
+"""
+    run = subprocess.run([sys.executable, "-c", script], cwd=HOME, capture_output=True, text=True, check=True)
+    assert run.stdout.split() == []

@@ -14,7 +14,7 @@ from suyton.adapters.documents.store import FolderStore
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.maintenance.migrating import migrate_schema
 from tests.cli.backups import back_up, note, read_stored_words
-from tests.fixtures.database import new_postgres_database
+from tests.environments.database import new_postgres_database
 from tests.support.not_run import needs_postgresql
 from tests.support.tampering import corrupt_page
 

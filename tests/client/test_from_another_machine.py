@@ -15,8 +15,8 @@ from suyton.client import Suyton
 from suyton.client.connection import ServiceConnection
 from suyton.domain.calendar import HANOI
 from tests.api.callers import MERIT, sign_in_client
-from tests.fixtures.province import PASSWORD
-from tests.fixtures.service import Service
+from tests.environments.province import PASSWORD
+from tests.environments.service import Service
 from tests.support.papers.plain_papers import SECRET, build_plain_pdf
 
 pytestmark = pytest.mark.slow

@@ -19,9 +19,9 @@ from openapi_python_client.config import Config, ConfigFile, MetaType
 
 from api.web.openapi import load_openapi_document
 from tests.api.callers import KINDS, MERIT, sign_in_client
-from tests.fixtures.province import PASSWORD
-from tests.fixtures.service import run_service
-from tests.fixtures.temporal import running_dev_server
+from tests.environments.province import PASSWORD
+from tests.environments.service import run_service
+from tests.environments.temporal import running_dev_server
 from tests.support.papers.plain_papers import build_plain_pdf
 
 pytestmark = pytest.mark.slow

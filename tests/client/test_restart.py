@@ -14,9 +14,9 @@ from fastapi import FastAPI
 from suyton.adapters.temporal.connection import connect
 from suyton.cli.api_server import ProductionServer
 from suyton.client import Suyton
+from tests.environments.province import PASSWORD
+from tests.environments.service import NO_SERVER, build_application, build_test_settings
 from tests.factories.databases import set_up_province
-from tests.fixtures.province import PASSWORD
-from tests.fixtures.service import NO_SERVER, build_application, build_test_settings
 
 pytestmark = pytest.mark.slow
 

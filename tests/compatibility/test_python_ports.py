@@ -29,7 +29,7 @@ from suyton.ports import (
 from suyton.ports.compatibility import with_current_names
 from tests.api.callers import sign_in_client
 from tests.domain.cases import build_decision
-from tests.fixtures.service import NO_SERVER, build_application, build_test_settings, set_up_demonstration
+from tests.environments.service import NO_SERVER, build_application, build_test_settings, set_up_demonstration
 from tests.support.papers.plain_papers import SECRET, PlainChecker, PlainSigner, build_certificate_for
 from tests.support.people import STANDING_OFFICER
 

@@ -7,8 +7,8 @@ import pytest
 
 from tests.api.callers import API, sign_in_client
 from tests.compatibility.released_code import RELEASES, check_out_release, mark_all_but_latest, run_released
-from tests.fixtures.service import run_service
-from tests.fixtures.temporal import running_dev_server
+from tests.environments.service import run_service
+from tests.environments.temporal import running_dev_server
 
 pytestmark = [pytest.mark.slow, pytest.mark.longest, pytest.mark.timeout(600)]
 

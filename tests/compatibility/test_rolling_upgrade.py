@@ -29,7 +29,7 @@ from tests.compatibility.released_code import (
     check_out_release,
     mark_all_but_latest,
 )
-from tests.fixtures.database import new_postgres_database
+from tests.environments.database import new_postgres_database
 from tests.support.machine import service_role_url
 from tests.support.not_run import needs_postgresql
 from tests.support.servers.processes import (

@@ -6,7 +6,7 @@ from suyton.adapters.documents.from_settings import build_document_store
 from suyton.cli.serve import migrate_and_seed_database
 from suyton.domain.record.prospects import ProspectFinder
 from tests.api.callers import sign_in_client
-from tests.fixtures.service import build_test_settings
+from tests.environments.service import build_test_settings
 from tests.support.in_process import build_app, open_http_client
 
 pytestmark = pytest.mark.slow

@@ -17,8 +17,8 @@ from suyton.demo.province import BAC_KAN, DEMO_PROVINCE_FILES, load_province_fil
 from suyton.demo.province_file import read_province_file
 from suyton.domain.accounts import Relieve
 from suyton.domain.authority import Role
+from tests.environments.province import PASSWORD, actor, load_rule_packs, province_file
 from tests.factories.databases import QUICK_HASHER
-from tests.fixtures.province import PASSWORD, actor, load_rule_packs, province_file
 
 pytestmark = pytest.mark.slow
 

@@ -10,7 +10,7 @@ from suyton.demo.stories.council_story import build_member_choices
 from suyton.demo.stories.second_round import CULTURE, ECONOMY, INTERNAL_AFFAIRS
 from suyton.demo.story import STORY_FILES
 from suyton.demo.story_file import read_story
-from tests.fixtures.province import province_file
+from tests.environments.province import province_file
 
 FILE = STORY_FILES["bac-kan-2023"]
 STORY = read_story(FILE)

@@ -26,8 +26,8 @@ from suyton.demo.story_comparison import list_story_differences
 from suyton.demo.story_file import Story, read_story
 from tests.api.callers import MERIT, format_days_ahead
 from tests.demo.api_route import Users, find_route_name, run_from_root
-from tests.fixtures.demonstration import DEMO_URLS, Played
-from tests.fixtures.province import PASSWORD, get_this_year
+from tests.environments.demonstration import DEMO_URLS, Played
+from tests.environments.province import PASSWORD, get_this_year
 from tests.support.documented import read_code_blocks
 from tests.support.not_run import needs_curl
 from tests.support.papers.plain_papers import SECRET

@@ -9,8 +9,8 @@ import pytest
 
 from suyton.cli.serve import describe_demonstration
 from tests.api.callers import make_unique_key
-from tests.fixtures.service import run_service
-from tests.fixtures.temporal import running_dev_server
+from tests.environments.service import run_service
+from tests.environments.temporal import running_dev_server
 from tests.support.documented import ROOT
 
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(300), pytest.mark.usefixtures("patient_receipts")]

@@ -10,8 +10,8 @@ import pytest
 
 from suyton.cli.serve import describe_demonstration
 from tests.demo.api_route import Users
-from tests.fixtures.service import run_service
-from tests.fixtures.temporal import running_dev_server
+from tests.environments.service import run_service
+from tests.environments.temporal import running_dev_server
 from tests.pages.page_reading import drop_file_fields, open_page, read_page
 from tests.support.papers.plain_papers import SECRET
 

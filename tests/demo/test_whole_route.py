@@ -12,9 +12,9 @@ import pytest
 from suyton.domain.calendar import HANOI
 from tests.api.callers import KINDS, MERIT, format_days_ahead
 from tests.demo.api_route import Users
-from tests.fixtures.province import get_this_year
-from tests.fixtures.service import run_service
-from tests.fixtures.temporal import running_dev_server
+from tests.environments.province import get_this_year
+from tests.environments.service import run_service
+from tests.environments.temporal import running_dev_server
 from tests.pages.page_reading import drop_file_fields, open_page, read_page
 from tests.pages.signing_in import sign_in
 from tests.support.papers.plain_papers import SECRET, build_plain_pdf

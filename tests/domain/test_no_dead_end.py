@@ -17,7 +17,8 @@ from suyton.domain.nomination import requests as on_case
 from suyton.domain.nomination.incidents import HoldConclusion
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.state import Nomination
-from suyton.domain.rules.award_rules import Silence, Station
+from suyton.domain.rules.award_rules import Station
+from suyton.domain.rules.policies import Silence
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.requests import SetAsideItem
 from suyton.domain.sitting.state import Aside

@@ -8,8 +8,9 @@ import pytest
 from suyton.domain.authority import Role
 from suyton.domain.errors import MixedRules
 from suyton.domain.rules import list_rules
-from suyton.domain.rules.award_rules import Citation, Limit, Prize, Ratio, StandIns, SubjectKind
+from suyton.domain.rules.award_rules import Citation, Limit, Prize, Ratio, SubjectKind
 from suyton.domain.rules.list_rules import CaseRules
+from suyton.domain.rules.policies import StandIns
 from tests.domain.cases import FLAG, MERIT, SOURCE, build_award_rule, build_ballot_rule, build_rulebook
 
 PERSON = SubjectKind.INDIVIDUAL

@@ -15,8 +15,8 @@ from tests.domain import cases
 from tests.domain.authority_table import FINAL_ACTS
 from tests.domain.case_types import CASE_TYPES
 from tests.domain.cases import NOW, build_actor
+from tests.environments.province import load_rule_packs
 from tests.factories.act_samples import UNDOABLE_NOUNS
-from tests.fixtures.province import load_rule_packs
 
 
 @pytest.mark.parametrize("noun", UNDOABLE_NOUNS)

@@ -15,7 +15,7 @@ from suyton.adapters.temporal.connection import connect
 from suyton.client import Json
 from suyton.demo.api_client import Site, SiteUser
 from suyton.demo.stories.council_story import KEY_PASSWORD
-from tests.fixtures.province import PASSWORD, load_rule_packs
+from tests.environments.province import PASSWORD, load_rule_packs
 from tests.support.case_driver import store_dossier
 from tests.support.machine import Machine
 from tests.support.office import Office

@@ -8,8 +8,8 @@ from datetime import UTC, datetime, timedelta
 from playwright.async_api import Browser, FilePayload, Locator, Page
 
 from suyton.domain.calendar import HANOI
-from tests.fixtures.browser import open_window
-from tests.fixtures.province import PASSWORD
+from tests.environments.browser import open_window
+from tests.environments.province import PASSWORD
 from tests.support.papers import plain_papers
 
 PATIENCE_SECONDS = 40

@@ -7,10 +7,10 @@ import httpx
 import pytest
 from fastapi import FastAPI
 
+from tests.environments.browser import serve_app
+from tests.environments.service import run_service
+from tests.environments.temporal import running_dev_server
 from tests.factories.registrar import Registrar
-from tests.fixtures.browser import serve_app
-from tests.fixtures.service import run_service
-from tests.fixtures.temporal import running_dev_server
 from tests.pages.populated_folders import copy_province, create_populated_province
 from tests.pages.recorded_acts import RecordedActs, with_recorded_acts
 from tests.support.in_process import build_app, open_http_client

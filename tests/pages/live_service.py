@@ -11,7 +11,7 @@ from playwright.async_api import expect
 
 from suyton.domain.calendar import HANOI
 from tests.api.callers import ApiClient, sign_in_client
-from tests.fixtures.service import Service
+from tests.environments.service import Service
 from tests.pages.page_checks import VIOLATIONS
 from tests.support.papers.plain_papers import SECRET
 

@@ -3,7 +3,7 @@
 import httpx
 from playwright.async_api import Page
 
-from tests.fixtures.province import PASSWORD
+from tests.environments.province import PASSWORD
 from tests.pages.page_reading import PageRead, open_page
 
 

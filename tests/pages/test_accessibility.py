@@ -16,9 +16,9 @@ from playwright.async_api import Page
 
 from suyton.demo.province import BAC_KAN
 from suyton.demo.province_file import read_province_file
+from tests.environments.browser import open_window
 from tests.factories.databases import open_test_database, set_up_province
 from tests.factories.populated import populate
-from tests.fixtures.browser import open_window
 from tests.pages.page_checks import IN_APPRAISAL, PAGES, VIOLATIONS
 from tests.pages.signing_in import sign_in_browser
 from tests.support.not_run import needs_chromium

@@ -11,7 +11,7 @@ import pytest
 
 from api.pages.base import context
 from suyton.domain.calendar import HANOI
-from suyton.domain.rules.award_rules import YearPlan
+from suyton.domain.rules.policies import YearPlan
 from suyton.domain.units.organisation import BlocYear
 from tests.factories.registrar import Registrar
 from tests.pages.page_reading import open_page

@@ -13,7 +13,7 @@ from playwright.async_api import expect
 from suyton.domain.calendar import HANOI
 from suyton.domain.nomination.procedure import NominationStage
 from tests.api.callers import MERIT
-from tests.fixtures.browser import open_window
+from tests.environments.browser import open_window
 from tests.pages.browser_user import build_pdf_attachment
 from tests.pages.live_service import MAIN_BUTTON, UNIT, YEAR, Person, open_api_client
 from tests.pages.signing_in import sign_in_browser

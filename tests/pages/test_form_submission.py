@@ -18,7 +18,7 @@ from suyton.domain.errors import DeadlineInPast, ReasonMissing
 from suyton.domain.nomination.requests import Withdraw
 from suyton.domain.round.requests import AdoptScores
 from suyton.domain.round.score_table import FinalScore
-from tests.fixtures.province import PASSWORD
+from tests.environments.province import PASSWORD
 from tests.pages.form_requests import (
     APPRAISED,
     AWARDED,

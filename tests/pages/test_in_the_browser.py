@@ -6,7 +6,7 @@ The tests start from the cases of tests/seed-data.md.
 import pytest
 from playwright.async_api import Request, expect
 
-from tests.fixtures.browser import open_window
+from tests.environments.browser import open_window
 from tests.pages.signing_in import sign_in_browser
 from tests.support.not_run import needs_chromium
 

@@ -16,8 +16,8 @@ from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.units.organisation import BlocYear
 from tests.api.callers import MERIT, Json, format_days_ahead, make_unique_key
 from tests.api.nominations.stages import create_nomination_at
-from tests.fixtures.service import Service, run_service
-from tests.fixtures.temporal import running_dev_server
+from tests.environments.service import Service, run_service
+from tests.environments.temporal import running_dev_server
 from tests.pages.browser_user import BrowserUser, build_pdf_attachment, open_browser_as
 from tests.pages.live_service import YEAR, open_api_client
 from tests.support.not_run import needs_chromium

@@ -13,8 +13,8 @@ from suyton.adapters.documents.from_settings import build_document_store
 from suyton.adapters.temporal.connection import connect
 from suyton.wording import Language, Wording
 from tests.adapters.documents.signing.kit import SigningKit
-from tests.fixtures.browser import open_window, serve_app
-from tests.fixtures.service import NO_SERVER, build_application, build_test_settings
+from tests.environments.browser import open_window, serve_app
+from tests.environments.service import NO_SERVER, build_application, build_test_settings
 from tests.pages import populated_folders
 from tests.pages.published_papers import PublishedDecisions, publish_decisions
 from tests.support.not_run import needs_chromium

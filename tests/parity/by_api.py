@@ -3,7 +3,7 @@
 from datetime import UTC, datetime
 
 from tests.compatibility.answers.steps import CLERK, OFFICE, SECRETARY, SIGNER, YEAR, id_of
-from tests.fixtures.province import PASSWORD
+from tests.environments.province import PASSWORD
 
 OFFERED_BALLOT_END = f"{YEAR}-12-23T10:00Z"
 

@@ -3,7 +3,7 @@
 import httpx
 
 from tests.compatibility.answers.steps import CLERK, OFFICE, SECRETARY, SIGNER, YEAR, id_of
-from tests.fixtures.province import PASSWORD
+from tests.environments.province import PASSWORD
 from tests.pages.two_years.official import Official
 
 

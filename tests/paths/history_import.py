@@ -9,7 +9,7 @@ from suyton.adapters.features.history_import.store import encode_batches
 from suyton.demo.earlier_years import invent_history
 from suyton.domain.features.history_import import plan as history_plan
 from suyton.domain.procedure import Act
-from tests.fixtures.province import actor, province_file
+from tests.environments.province import actor, province_file
 from tests.support.office import Office
 from workflows.features.history_import import HistoryImportWorkflow, HistoryUndoWorkflow
 

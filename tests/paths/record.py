@@ -16,8 +16,8 @@ from suyton.domain.rules.award_rules import (
     Ground,
     Measure,
     Station,
-    Unproven,
 )
+from suyton.domain.rules.policies import Unproven
 from suyton.domain.units.organisation import Province, Unit
 from tests.support.case_driver import FIRST_UNIT, INVENTED, SECOND_UNIT
 from tests.support.office import Office

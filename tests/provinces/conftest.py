@@ -4,8 +4,8 @@ import pytest
 from suyton.adapters.rules import RulePacks
 from suyton.adapters.rules.archived_rulebooks import archive_rulebooks
 from tests.api.callers import sign_in_client
-from tests.fixtures import service
-from tests.fixtures.temporal import start_time_skipping_server
+from tests.environments import service
+from tests.environments.temporal import start_time_skipping_server
 from tests.provinces.province import FILES, Province
 
 

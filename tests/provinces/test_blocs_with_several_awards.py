@@ -3,8 +3,8 @@
 import pytest
 
 from tests.api.callers import MERIT, do_with_retries, format_days_ahead
+from tests.environments.province import province_file
 from tests.factories.blanks import FLAG
-from tests.fixtures.province import province_file
 from tests.pages.signing_in import open_as
 from tests.provinces.province import get_id
 

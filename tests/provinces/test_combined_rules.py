@@ -3,7 +3,7 @@
 import pytest
 
 from tests.api.callers import do_with_retries, format_days_ahead
-from tests.fixtures.province import province_file
+from tests.environments.province import province_file
 from tests.pages.files import read_pdf_text
 from tests.pages.signing_in import open_as
 from tests.provinces.province import get_id

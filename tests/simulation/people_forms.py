@@ -4,7 +4,7 @@ from datetime import date
 from typing import TYPE_CHECKING, Any
 
 from suyton.domain.rules.award_rules import CommendationKind
-from tests.fixtures.province import load_rule_packs
+from tests.environments.province import load_rule_packs
 from tests.simulation.moves import LEFT_OUT
 from tests.simulation.people import (
     BIRTHS,

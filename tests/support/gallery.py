@@ -18,7 +18,7 @@ from PIL import Image
 from playwright.async_api import Browser, async_playwright
 
 from suyton.process import find_free_port
-from tests.fixtures.browser import QUIET
+from tests.environments.browser import QUIET
 from tests.pages.signing_in import sign_in_browser
 from tests.support import binaries
 from tests.support.servers.processes import STOP_SECONDS, Processes, build_suyton_command

@@ -9,7 +9,7 @@ from fastapi import FastAPI
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.temporal.connection import connect
 from suyton.ports import DecisionPapers
-from tests.fixtures.service import NO_SERVER, build_application, build_test_settings
+from tests.environments.service import NO_SERVER, build_application, build_test_settings
 
 
 async def build_app(database: Database, folder: Path, papers: DecisionPapers | None = None, **settings: Any) -> FastAPI:

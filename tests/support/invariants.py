@@ -4,7 +4,7 @@ from datetime import UTC, datetime, timedelta
 
 from suyton.adapters.persistence.database import Database
 from suyton.domain.invariants import Violation
-from tests.fixtures.province import load_rule_packs
+from tests.environments.province import load_rule_packs
 from tests.support.waiting import wait_until
 
 

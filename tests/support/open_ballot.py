@@ -10,10 +10,10 @@ from suyton.adapters.persistence.database import Database
 from suyton.domain.audit import SealedEntry
 from suyton.domain.ballot.ballot import Ballot
 from suyton.domain.ballot.published_count import CAST_TAG
+from tests.environments.province import load_rule_packs
 from tests.factories.blanks import MERIT
 from tests.factories.databases import set_up_province
 from tests.factories.registrar import Registrar
-from tests.fixtures.province import load_rule_packs
 from tests.support.in_process import build_app
 
 LEADER = "truong-khoi"

@@ -17,7 +17,7 @@ from suyton.demo.stories.second_round import CERTIFICATE
 from suyton.demo.story_file import CandidateScript, RoundScript
 from suyton.domain.ballot.ballot import Choice
 from suyton.domain.ballot.published_count import CAST_TAG, PublishedCount, verify_published_count
-from tests.fixtures.province import PASSWORD
+from tests.environments.province import PASSWORD
 from tests.support.machine import Machine
 
 UNITS = (

@@ -3,7 +3,7 @@
 import pytest
 
 from suyton.domain.audit import Cause
-from tests.fixtures.offices import run_office
+from tests.environments.offices import run_office
 from tests.paths.tie import tie_broken_in_the_bloc
 from tests.support.case_driver import FIRST_UNIT, SECOND_UNIT
 from tests.support.office import Office

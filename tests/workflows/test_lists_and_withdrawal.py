@@ -8,7 +8,7 @@ import pytest
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.errors import AlreadySigned, DocumentNotPrepared, NominationNotReady, WrongStage
 from suyton.domain.round.requests import ReportRound
-from tests.fixtures.offices import run_office
+from tests.environments.offices import run_office
 from tests.support.case_driver import UNITS
 from tests.support.waiting import wait_until
 from tests.workflows.office_steps import withdraw

@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 
-from tests.fixtures.offices import run_office
+from tests.environments.offices import run_office
 from tests.support.every_path import PATHS, PATHS_OVER_TIME, Path
 from tests.support.invariants import assert_invariants_hold
 from tests.support.not_run import needs_postgresql

@@ -5,7 +5,7 @@ from datetime import timedelta
 import pytest
 
 from suyton.domain.sitting.requests import Postpone
-from tests.fixtures.offices import build_office, run_office, running_worker, terminate_workflows
+from tests.environments.offices import build_office, run_office, running_worker, terminate_workflows
 from tests.support.case_driver import FIRST_UNIT
 from tests.support.waiting import wait_until
 from workflows.messages import RoundCase

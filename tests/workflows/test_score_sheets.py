@@ -7,8 +7,8 @@ from temporalio.contrib.pydantic import pydantic_data_converter
 
 from suyton.domain.round.requests.score_sheets import AdoptSheets, SubmitSelfSheet
 from suyton.domain.round.score_table import Criterion, FinalSheet, ScoreTable, SheetLine
+from tests.environments.offices import run_office
 from tests.factories.sheets import PROOF, build_self_score, build_sheet_lines
-from tests.fixtures.offices import run_office
 from tests.paths.score import adopt_table, cross_check_sheet, submit_all_self_sheets, submit_self_sheet
 
 pytestmark = pytest.mark.slow

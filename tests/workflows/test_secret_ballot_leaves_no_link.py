@@ -30,10 +30,10 @@ from suyton.domain.ballot.published_count import PublishedBallotPaper, verify_pu
 from suyton.domain.units.organisation import Bloc, BlocYear
 from tests.adapters.persistence import samples
 from tests.api.callers import read_problem, sign_in_client
+from tests.environments.browser import serve_app
+from tests.environments.offices import run_office
+from tests.environments.service import build_application, build_test_settings
 from tests.factories.databases import QUICK_HASHER, set_up_province
-from tests.fixtures.browser import serve_app
-from tests.fixtures.offices import run_office
-from tests.fixtures.service import build_application, build_test_settings
 from tests.support import dumps
 from tests.support.office import Office
 from tests.support.waiting import wait_until

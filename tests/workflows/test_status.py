@@ -2,8 +2,8 @@
 
 import pytest
 
+from tests.environments.offices import run_office
 from tests.factories.blanks import FLAG
-from tests.fixtures.offices import run_office
 from tests.support.office import Office
 from workflows.messages import CaseStatus
 

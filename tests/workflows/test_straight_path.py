@@ -3,8 +3,8 @@
 import pytest
 
 from suyton.domain.ballot.ballot import Choice
+from tests.environments.offices import run_office
 from tests.factories.blanks import FLAG
-from tests.fixtures.offices import run_office
 from tests.support.case_driver import UNITS
 
 pytestmark = pytest.mark.slow

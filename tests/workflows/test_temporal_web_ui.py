@@ -10,8 +10,8 @@ from temporalio.client import WorkflowHandle
 
 from suyton.domain.round.state import build_round_id
 from tests.api.callers import format_days_ahead, sign_in_client
-from tests.fixtures.service import run_service
-from tests.fixtures.temporal import running_dev_server
+from tests.environments.service import run_service
+from tests.environments.temporal import running_dev_server
 from tests.support.waiting import wait_until
 from workflows.base.ids import round_workflow_id
 from workflows.base.search_attributes import ABOUT

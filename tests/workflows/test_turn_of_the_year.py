@@ -11,7 +11,7 @@ from suyton.domain.decision.issuing import get_decision_date, get_signing_date
 from suyton.domain.ministry_tables import get_reporting_period
 from suyton.papers.certificate import build_certificate_pages
 from suyton.papers.money_table import build_prize_money_table
-from tests.fixtures.offices import run_office
+from tests.environments.offices import run_office
 from tests.papers.samples import OFFICE_FILE
 from tests.support.office import Office
 

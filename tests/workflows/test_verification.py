@@ -12,8 +12,8 @@ from temporalio.testing import ActivityEnvironment
 from activities.verification import VerificationActivities
 from suyton.adapters.persistence.database import Database
 from tests.adapters.persistence import samples
+from tests.environments.temporal import running_dev_server
 from tests.factories.held_files import HeldFiles
-from tests.fixtures.temporal import running_dev_server
 from tests.support.papers.plain_papers import build_plain_paperwork
 from tests.support.waiting import wait_until
 from worker import build_worker

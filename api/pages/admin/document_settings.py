@@ -226,7 +226,7 @@ def show_archive_handover(province_id: str, ctx: SignedIn) -> Response:
         year=year,
         years=years,
         due=load_retention_periods().compute_handover_deadline(year),
-        source=load_retention_periods().archived_by.source,
+        source=load_retention_periods().handover_citation.source,
         dossiers=dossiers,
         taken=[handover for handover in handovers if handover.year == year],
         former=[

@@ -11,7 +11,7 @@ from suyton.adapters.persistence.queries.task_queue import Todo
 from suyton.domain.authority import BLOC_ROLES, Role, build_bloc_year_scope, extract_bloc_id
 from suyton.domain.round.procedure import RoundAct
 from suyton.domain.round.state import BlocRound, build_round_id
-from suyton.domain.rules.award_rules import YearPlan
+from suyton.domain.rules.policies import YearPlan
 from suyton.domain.sitting.state import Sitting
 from suyton.domain.text.sort_keys import vietnamese_sort_key
 

@@ -20,7 +20,8 @@ from suyton.domain.nomination.procedure import LISTED_STAGES, NominationStage
 from suyton.domain.nomination.state import Nomination, get_complaint_answerer_role
 from suyton.domain.record.record import Answer
 from suyton.domain.request import Request
-from suyton.domain.rules.award_rules import SubjectKind, Unproven
+from suyton.domain.rules.award_rules import SubjectKind
+from suyton.domain.rules.policies import Unproven
 
 
 def _build_appraisal_form_options(

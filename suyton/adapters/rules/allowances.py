@@ -43,13 +43,13 @@ _ALLOWED_BY_TERM = {
 
 
 def parse_allowance(section: Section, allowance_id: str) -> Allowance:
-    terms: dict[str, Any] = {
+    optional_terms: dict[str, Any] = {
         name: parse_enum(section, name, enum_type)
         for name, enum_type in _OPTIONAL_ENUM_TERMS.items()
         if section.has_key(name)
     }
-    terms |= {name: section.get_text(name, "") for name in ("share", "of_award", "except_ground")}
-    terms |= {name: section.get_texts(name) for name in _LIST_TERMS if section.has_key(name)}
+    optional_terms |= {name: section.get_text(name, "") for name in ("share", "of_award", "except_ground")}
+    optional_terms |= {name: section.get_texts(name) for name in _LIST_TERMS if section.has_key(name)}
 
     number = section.get_raw_value("number", _ALLOWED_BY_TERM["number"]) if section.has_key("number") else None
     if number is not None and type(number) is not int:
@@ -63,7 +63,7 @@ def parse_allowance(section: Section, allowance_id: str) -> Allowance:
         if_exceeded=parse_enum(section, "if_exceeded", IfExceeded),
         number=number,
         other_units=section.has_key("other_units") and section.get_bool("other_units"),
-        **terms,
+        **optional_terms,
     )
 
     try:

@@ -43,6 +43,7 @@ class Conflict:
     path: str
     """The provision that cannot take effect."""
     facts: tuple[tuple[str, str | int], ...]
+    """The parameters of the error's message, as pairs of name and value."""
 
     @property
     def refusal(self) -> RuleConflict:
@@ -50,25 +51,28 @@ class Conflict:
 
 
 def list_conflicts(pack: Pack, rulebook: Rulebook, bloc_ids: Collection[str] | None = None) -> Iterator[Conflict]:
-    """List the conflicts of the province's rules. The ids of blocs are checked if ``bloc_ids`` is given."""
+    """List the conflicts of the province's rules. The ids of blocs are checked if ``bloc_ids`` is given.
+
+    Each check yields the parameters of a conflict's message, among which ``variant`` selects the sentence.
+    """
     for path, provision in pack.provisions.items():
         value = provision.value
-        problems: list[Facts] = []
+        conflict_params: list[Facts] = []
         if isinstance(value, Allowance):
-            problems += _check_allowance(pack, rulebook.award(value.award_id), value)
+            conflict_params += _check_allowance(pack, rulebook.award(value.award_id), value)
         elif isinstance(value, Condition):
-            problems += _check_condition(rulebook, value)
+            conflict_params += _check_condition(rulebook, value)
             if provision.origin is not Origin.STATE:
-                problems += _check_condition_fits_routes(rulebook.award(extract_award_id(path)), value)
+                conflict_params += _check_condition_fits_routes(rulebook.award(extract_award_id(path)), value)
         elif isinstance(value, CutOff):
-            problems += _check_submission_deadline(pack, rulebook, path, value)
+            conflict_params += _check_submission_deadline(pack, rulebook, path, value)
         if bloc_ids is not None:
-            problems += (
+            conflict_params += (
                 {"variant": "bloc_unknown", "bloc": bloc_id}
                 for bloc_id in _list_blocs(path, value)
                 if bloc_id not in bloc_ids
             )
-        yield from (Conflict(path, tuple(facts.items())) for facts in problems)
+        yield from (Conflict(path, tuple(params.items())) for params in conflict_params)
 
     for award in rulebook.awards:
         if award.candidates is CandidateRule.ANY_MEMBER and award.must_lead_bloc:
@@ -81,7 +85,7 @@ def _check_submission_deadline(pack: Pack, rulebook: Rulebook, path: str, last_d
     def format_day(cut_off: CutOff) -> str:
         return f"{cut_off.day:02}/{cut_off.month:02}"
 
-    is_own = pack.provisions[path].origin is not Origin.STATE
+    is_set_by_province = pack.provisions[path].origin is not Origin.STATE
     sort_key = attrgetter("years_later", "month", "day")
     closing_day = pack.provisions[LAST_YEAR_UNTIL].value if LAST_YEAR_UNTIL in pack.provisions else None
 
@@ -90,7 +94,7 @@ def _check_submission_deadline(pack: Pack, rulebook: Rulebook, path: str, last_d
     elif _is_deadline_too_early(rulebook, path, last_day):
         yield {"variant": "early_last_day", "day": format_day(last_day)}
     elif (
-        is_own
+        is_set_by_province
         and isinstance(closing_day, CutOff)
         and last_day.years_later
         and sort_key(last_day) > sort_key(closing_day)
@@ -120,24 +124,34 @@ def _check_allowance(pack: Pack, award: AwardRule, allowance: Allowance) -> Iter
     if not award.is_retired and not _applies_to_any_case(award, allowance):
         yield {"variant": "counts_nothing", "per": allowance.per}
         return
-    for name in _BALLOTS_BY_SCOPE.get(allowance.per, ()):
-        yield from _check_ballot_reaches_allowance(pack, award, allowance, name)
-    for other in award.allowances:
-        if _is_cap_on(award, other, allowance) and other.number is not None and other.number < (allowance.number or 0):
-            yield {"variant": "above_other", "other": other.id, "number": allowance.number or 0, "quota": other.number}
+    for ballot_field in _BALLOTS_BY_SCOPE.get(allowance.per, ()):
+        yield from _check_ballot_can_fill_allowance(pack, award, allowance, ballot_field)
+    for other_allowance in award.allowances:
+        if (
+            _is_cap_on(award, other_allowance, allowance)
+            and other_allowance.number is not None
+            and other_allowance.number < (allowance.number or 0)
+        ):
+            yield {
+                "variant": "above_other",
+                "other": other_allowance.id,
+                "number": allowance.number or 0,
+                "quota": other_allowance.number,
+            }
 
 
 def _is_cap_on(award: AwardRule, cap: Allowance, allowance: Allowance) -> bool:
     """Return whether every case that counts against ``allowance`` is also limited by ``cap``."""
-    refuses = cap.if_exceeded is IfExceeded.REFUSE
+    cap_refuses = cap.if_exceeded is IfExceeded.REFUSE
     milestones = list(Milestone)
     # Many may be proposed for few awards, so a lower number at a later step is no conflict.
-    refuses_first = refuses and milestones.index(cap.milestone) <= milestones.index(allowance.milestone)
+    cap_refuses_first = cap_refuses and milestones.index(cap.milestone) <= milestones.index(allowance.milestone)
 
     if allowance.per is not AllowanceScope.BLOC:
         ignored_fields = {"id", "source", "number", "if_exceeded", "counted_from"}
         return (
-            refuses_first and replace(cap, **{name: getattr(allowance, name) for name in ignored_fields}) == allowance
+            cap_refuses_first
+            and replace(cap, **{name: getattr(allowance, name) for name in ignored_fields}) == allowance
         )
 
     if cap.except_ground or not cap.counts(CommendationKind.MERIT, SubjectKind.COLLECTIVE, ground_id=""):
@@ -145,33 +159,38 @@ def _is_cap_on(award: AwardRule, cap: Allowance, allowance: Allowance) -> bool:
     # An allowance that names no bloc is the default for all blocs, for which "" stands here.
     have_common_bloc = bool(set(cap.bloc_ids or [""]) & set(allowance.bloc_ids or [""]))
     if cap.per is AllowanceScope.BLOC and have_common_bloc:
-        return refuses_first or award.candidates is CandidateRule.TOP_SCORER
-    return refuses and cap.per is AllowanceScope.YEAR
+        return cap_refuses_first or award.candidates is CandidateRule.TOP_SCORER
+    return cap_refuses and cap.per is AllowanceScope.YEAR
 
 
-def _check_ballot_reaches_allowance(pack: Pack, award: AwardRule, allowance: Allowance, name: str) -> Iterator[Facts]:
-    ballot: BallotRule = getattr(award, name)
-    quota = find_award_provision(pack, award.id, f"{name}.quota")
-    facts: Facts = {"ballot": name, "number": allowance.share or allowance.number or 0}
+def _check_ballot_can_fill_allowance(
+    pack: Pack, award: AwardRule, allowance: Allowance, ballot_field: str
+) -> Iterator[Facts]:
+    """Yield a conflict if the award's ``bloc_ballot`` or ``council_ballot`` cannot elect as many as the allowance."""
+    ballot_rule: BallotRule = getattr(award, ballot_field)
+    quota_provision = find_award_provision(pack, award.id, f"{ballot_field}.quota")
+    params: Facts = {"ballot": ballot_field, "number": allowance.share or allowance.number or 0}
     # A share grows with the bloc. A quota that the province has set itself is meant to cap it.
-    is_capped_by_pack = bool(allowance.share) and quota is not None and quota.origin is Origin.STATE
-    if ballot.quota is not None and (is_capped_by_pack or (allowance.number or 0) > ballot.quota):
-        yield facts | {"variant": "above_quota", "quota": ballot.quota}
-    elif ballot.choose_at_most and not ballot.has_marks_to_elect(allowance.number or 0):
-        yield facts | {"variant": "too_few_marks", "marks": ballot.choose_at_most}
+    is_capped_by_pack = bool(allowance.share) and quota_provision is not None and quota_provision.origin is Origin.STATE
+    if ballot_rule.quota is not None and (is_capped_by_pack or (allowance.number or 0) > ballot_rule.quota):
+        yield params | {"variant": "above_quota", "quota": ballot_rule.quota}
+    elif ballot_rule.choose_at_most and not ballot_rule.has_marks_to_elect(allowance.number or 0):
+        yield params | {"variant": "too_few_marks", "marks": ballot_rule.choose_at_most}
 
 
 def _applies_to_any_case(award: AwardRule, allowance: Allowance) -> bool:
     """Return whether the allowance applies to at least one of the award's routes and kinds of nominee."""
-    stations = _STATIONS_BY_SCOPE.get(allowance.per)
+    required_stations = _STATIONS_BY_SCOPE.get(allowance.per)
     kinds = [CommendationKind.MOVEMENT] if allowance.per is AllowanceScope.MOVEMENT else list(CommendationKind)
-    subjects = set(award.subjects)
+    subject_kinds = set(award.subjects)
     if allowance.per is AllowanceScope.BLOC:
-        subjects &= {SubjectKind.COLLECTIVE, SubjectKind.ENTERPRISE}
+        subject_kinds &= {SubjectKind.COLLECTIVE, SubjectKind.ENTERPRISE}
 
     for kind in kinds:
-        has_route = any(stations is None or stations.intersection(route) for route in award.ways(kind).values())
-        if has_route and any(allowance.counts(kind, subject, ground_id="") for subject in subjects):
+        has_route = any(
+            required_stations is None or required_stations.intersection(route) for route in award.ways(kind).values()
+        )
+        if has_route and any(allowance.counts(kind, subject_kind, ground_id="") for subject_kind in subject_kinds):
             return True
     return False
 
@@ -183,13 +202,15 @@ def _check_condition_fits_routes(award: AwardRule, condition: Condition) -> Iter
         if condition in ground.conditions:
             ground_kinds.extend(ground.kinds)
 
-    routes = []
+    kinds_and_routes = []
     for kind in condition.kinds or ground_kinds or CommendationKind:
-        routes += [(kind, route) for route in award.ways(kind).values()]
+        kinds_and_routes += [(kind, route) for route in award.ways(kind).values()]
 
-    if condition.measure is Measure.LEADS_BLOC and not any(Station.BLOC in route for _, route in routes):
+    if condition.measure is Measure.LEADS_BLOC and not any(Station.BLOC in route for _, route in kinds_and_routes):
         yield {"variant": "no_bloc"}
-    if condition.measure is Measure.MOVEMENT_YEARS and any(kind is not CommendationKind.MOVEMENT for kind, _ in routes):
+    if condition.measure is Measure.MOVEMENT_YEARS and any(
+        kind is not CommendationKind.MOVEMENT for kind, _ in kinds_and_routes
+    ):
         yield {"variant": "no_movement"}
 
 

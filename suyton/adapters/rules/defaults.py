@@ -29,7 +29,7 @@ class NotReached(StrEnum):
 @dataclass(frozen=True)
 class UnreachedAward:
     default_path: str
-    why: NotReached
+    reason: NotReached
     award_id: str
 
 
@@ -51,17 +51,17 @@ def tighten_packs(packs: tuple[Pack, ...], national_packs: tuple[Pack, ...]) -> 
 
 def _correct_defaults(pack: Pack, national_pack: Pack) -> Iterator[tuple[str, Provision]]:
     """Give each national award the file's default, or the pack's value if the default is looser."""
-    for key, default in _list_file_defaults(pack):
+    for key, default_provision in _list_file_defaults(pack):
         for award in national_pack.awards:
             path = f"award.{award.id}.{key}"
-            current_provision = find_award_provision(pack, award.id, key) or default
+            current_provision = find_award_provision(pack, award.id, key) or default_provision
             has_provincial_override = path in pack.provisions and current_provision.origin is not Origin.STATE
             if has_provincial_override:
                 continue
 
-            national_provision = _find_national_provision(national_pack, award.id, key, default)
-            stricter_provision = default
-            if national_provision and is_looser(key, default.value, national_provision.value):
+            national_provision = _find_national_provision(national_pack, award.id, key, default_provision)
+            stricter_provision = default_provision
+            if national_provision and is_looser(key, default_provision.value, national_provision.value):
                 stricter_provision = national_provision
             if not _have_same_value(key, stricter_provision, current_provision):
                 yield path, stricter_provision
@@ -69,21 +69,24 @@ def _correct_defaults(pack: Pack, national_pack: Pack) -> Iterator[tuple[str, Pr
 
 def list_unreached_awards(pack: Pack) -> Iterator[UnreachedAward]:
     """List the awards that follow another value than one of the file's defaults."""
-    for key, default in _list_file_defaults(pack):
+    for key, default_provision in _list_file_defaults(pack):
         for award in pack.awards:
-            provision = pack.provisions.get(f"award.{award.id}.{key}", default)
-            if not _have_same_value(key, provision, default):
+            provision = pack.provisions.get(f"award.{award.id}.{key}", default_provision)
+            if not _have_same_value(key, provision, default_provision):
                 reason = NotReached.PACK_IS_STRICTER if provision.origin is Origin.STATE else NotReached.SET_BY_PROVINCE
                 yield UnreachedAward(f"default.{key}", reason, award.id)
 
 
 def _list_file_defaults(pack: Pack) -> Iterator[tuple[str, Provision]]:
+    """Yield the key and the provision of each entry under ``[default]`` in the province's file."""
     for path, provision in pack.provisions.items():
         if path.startswith("default.") and provision.origin is Origin.FILE:
             yield path.removeprefix("default."), provision
 
 
-def _find_national_provision(national_pack: Pack, award_id: str, key: str, default: Provision) -> Provision | None:
+def _find_national_provision(
+    national_pack: Pack, award_id: str, key: str, default_provision: Provision
+) -> Provision | None:
     """Return what a default would replace. A last day for one kind of unit replaces the award's general one."""
     provision = find_award_provision(national_pack, award_id, key)
     general_cut_off = find_award_provision(national_pack, award_id, "cut_off")
@@ -91,9 +94,11 @@ def _find_national_provision(national_pack: Pack, award_id: str, key: str, defau
         not provision
         and general_cut_off
         and isinstance(general_cut_off.value, CutOff)
-        and isinstance(default.value, CutOff)
+        and isinstance(default_provision.value, CutOff)
     ):
-        return replace(general_cut_off, value=replace(general_cut_off.value, unit_kind=default.value.unit_kind))
+        return replace(
+            general_cut_off, value=replace(general_cut_off.value, unit_kind=default_provision.value.unit_kind)
+        )
     return provision
 
 

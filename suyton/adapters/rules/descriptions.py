@@ -18,35 +18,41 @@ ORDER_CLASSES = ("first", "second", "third")
 
 def describe_edition(pack: Pack) -> Edition:
     uninherited_provisions = list_uninherited_provisions(pack)
-    text = serialize_pack(pack)
+    canonical_json = serialize_pack(pack)
     return Edition(
         id=pack.edition_id,
         title=pack.title,
         valid_from=pack.valid_from,
         because=pack.because,
-        sha256=hash_text(text),
+        sha256=hash_text(canonical_json),
         based_on=pack.based_on,
         award_ids=tuple(award.id for award in pack.awards),
         provisions=tuple(
-            describe_provision(path, provision, is_uninherited=path in uninherited_provisions, amended=pack.amends)
+            describe_provision(
+                path, provision, is_uninherited=path in uninherited_provisions, amended_instruments=pack.amends
+            )
             for path, provision in pack.provisions.items()
         ),
-        text=text,
+        text=canonical_json,
         own_award_ids=tuple(award.id for award in pack.awards if award.is_own),
     )
 
 
 def describe_provision(
-    path: str, provision: Provision, *, is_uninherited: bool = True, amended: tuple[str, ...] = ()
+    path: str, provision: Provision, *, is_uninherited: bool = True, amended_instruments: tuple[str, ...] = ()
 ) -> Stated:
+    """Describe a provision as a message code with its parameters (``params``) and its source.
+
+    ``is_uninherited`` is false if the pack takes the provision over from its base.
+    """
     value = provision.value
     citation = provision.citation
     checked_instrument = find_cited_instrument(citation.source) if citation.confirmed and provision.phrase else ""
-    code, facts = _describe_provision_value(path, value)
+    code, params = _describe_provision_value(path, value)
     return Stated(
         path=path,
         code=code,
-        facts=tuple(facts.items()),
+        facts=tuple(params.items()),
         papers=_list_required_papers(value),
         source=provision.citation.source,
         confirmed=provision.citation.confirmed,
@@ -57,7 +63,7 @@ def describe_provision(
         name_en=value.name_en if isinstance(value, Ground) else "",
         origin=provision.origin,
         checked_against=checked_instrument,
-        is_text_amended=checked_instrument in amended,
+        is_text_amended=checked_instrument in amended_instruments,
     )
 
 
@@ -79,7 +85,7 @@ def list_award_routes(pack: Pack, award_id: str) -> tuple[tuple[str, tuple[str, 
 
 
 def _describe_provision_value(path: str, value: object) -> tuple[str, Facts]:
-    """Return the message code and the facts that put a provision's value into words."""
+    """Return the message code and the parameters that put a provision's value into words."""
     match value:
         case Route():
             return "route", {"stations": ", ".join(value.stations)}
@@ -158,15 +164,15 @@ def _list_required_papers(value: object) -> tuple[str, ...]:
 
 
 def _describe_condition(condition: Condition) -> tuple[str, Facts]:
-    facts = _list_condition_facts(condition)
+    params = _build_condition_params(condition)
     if condition.measure is Measure.ATTESTED and condition.name_vi and not condition.name_en:
         return "condition.standard", {"name": condition.name_vi}
     if condition.measure is Measure.ATTESTED and condition.formerly:
-        return "condition.attested_or_former", facts | {"formerly": ", ".join(condition.formerly)}
-    return f"condition.{condition.measure}", facts
+        return "condition.attested_or_former", params | {"formerly": ", ".join(condition.formerly)}
+    return f"condition.{condition.measure}", params
 
 
-def _list_condition_facts(condition: Condition) -> Facts:
+def _build_condition_params(condition: Condition) -> Facts:
     accepted_values = ", ".join(condition.any_of)
     years = str(condition.years)
     count = str(condition.count)

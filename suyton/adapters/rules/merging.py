@@ -70,19 +70,23 @@ def resolve_former_names(pack: Pack, overrides: Provisions) -> Provisions:
     resolved_overrides = {new_paths.get(path, path): provision for path, provision in overrides.items()}
 
     for path, provision in resolved_overrides.items():
-        own_value = provision.value
+        province_value = provision.value
         national_value = pack.provisions[path].value if path in pack.provisions else None
-        if isinstance(own_value, Condition) and isinstance(national_value, Condition):
-            former_names = own_value.formerly or (
-                national_value.formerly if own_value.any_of == national_value.any_of else ()
+        if isinstance(province_value, Condition) and isinstance(national_value, Condition):
+            former_names = province_value.formerly or (
+                national_value.formerly if province_value.any_of == national_value.any_of else ()
             )
             resolved_overrides[path] = replace(
-                provision, value=replace(own_value, id=national_value.id, formerly=former_names)
+                provision, value=replace(province_value, id=national_value.id, formerly=former_names)
             )
     return resolved_overrides
 
 
 def _apply_overlay_to_pack(pack: Pack, overlay: Overlay) -> Pack:
+    """Return the pack with the overlay's awards and provisions.
+
+    From its second version, the overlay names the edition.
+    """
     pack = replace(pack, awards=pack.awards + overlay.awards)
     award_ids = {award.id for award in pack.awards}
     overrides = {
@@ -92,14 +96,17 @@ def _apply_overlay_to_pack(pack: Pack, overlay: Overlay) -> Pack:
     }
 
     edition_suffix = f"+{overlay.id}.{overlay.version}" if overlay.version > 1 else ""
-    replaced_paths = overlay.provisions.keys() - overrides
-    renames = tuple(
-        (old_path, new_path) for old_path, new_path in _map_former_paths(pack).items() if old_path in replaced_paths
+    unapplied_paths = overlay.provisions.keys() - overrides
+    old_and_new_paths = tuple(
+        (old_path, new_path) for old_path, new_path in _map_former_paths(pack).items() if old_path in unapplied_paths
     )
-    return replace(pack, provisions={**pack.provisions, **overrides}, overlay=edition_suffix, renamed_overrides=renames)
+    return replace(
+        pack, provisions={**pack.provisions, **overrides}, overlay=edition_suffix, renamed_overrides=old_and_new_paths
+    )
 
 
 def _merge_pack_with_base(pack: Pack, base: Pack) -> Pack:
+    """Return the pack with the awards and provisions of its base, except the paths that it lists in ``without``."""
     base_paths = (*base.provisions, *(f"award.{award.id}" for award in base.awards))
     for path in pack.without:
         if not any(_is_path_under(base_path, path) for base_path in base_paths):

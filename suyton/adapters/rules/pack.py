@@ -80,8 +80,8 @@ def read_pack(file: Path) -> Pack:
     other_files = sorted(path for path in file.parent.glob("*.toml") if path.name != MAIN_FILE_NAME)
     for section in (root, *map(_read_rule_file, other_files)):
         award_names, provisions = parse_awards_and_provisions(section)
-        for path in [f"award.{name.id}" for name in award_names] + list(provisions):
-            if path in pack.provisions or path in {f"award.{name.id}" for name in pack.awards}:
+        for path in [f"award.{award_name.id}" for award_name in award_names] + list(provisions):
+            if path in pack.provisions or path in {f"award.{award_name.id}" for award_name in pack.awards}:
                 raise DataFileFault(section.file, path, "stands twice in the pack", "it once")
         merged_provisions = {**pack.provisions, **provisions}
         pack = replace(pack, awards=pack.awards + award_names, provisions=merged_provisions)
@@ -97,12 +97,12 @@ def read_overlay(file: Path) -> Overlay:
     calendar = header.get_text("calendar", "")
 
     award_names, provisions = parse_awards_and_provisions(root)
-    for name in award_names:
-        if not re.fullmatch("[a-z][a-z0-9_]{0,59}", name.id):
+    for award_name in award_names:
+        if not re.fullmatch("[a-z][a-z0-9_]{0,59}", award_name.id):
             expectation = "up to 60 small letters, digits and _, beginning with a letter"
-            raise DataFileFault(root.file, f"award.{name.id}", "is not a valid id", expectation)
+            raise DataFileFault(root.file, f"award.{award_name.id}", "is not a valid id", expectation)
 
-    awards = tuple(replace(name, is_own=True) for name in award_names)
+    awards = tuple(replace(award_name, is_own=True) for award_name in award_names)
     return Overlay(
         id=overlay_id,
         file=root.file,
@@ -147,7 +147,7 @@ def parse_awards_and_provisions(root: Section) -> tuple[tuple[AwardName, ...], d
         awards_table = root.get_table("award")
         for award_id in awards_table.list_keys():
             award_table = awards_table.get_table(award_id)
-            if any(award_table.has_key(name) for name in AWARD_NAME_KEYS):
+            if any(award_table.has_key(award_name) for award_name in AWARD_NAME_KEYS):
                 award_names.append(_parse_award_name(award_id, award_table))
             provisions |= table_parsing.parse_award_provisions(award_table)
     root.check_all_keys_read("does not belong in this file")

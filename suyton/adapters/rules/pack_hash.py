@@ -49,8 +49,8 @@ def serialize_pack(pack: Pack) -> str:
 
 def affects_case_judgement(path: str, provision: Provision) -> bool:
     """Return whether a provision affects how a case is judged; an entered base wage applies by date instead."""
-    is_entered = isinstance(provision.value, BaseWage) and provision.origin is Origin.PAGE
-    return path not in UNHASHED_PATHS and not is_entered and f".{UNCONFIRMED_CUT_OFF}." not in path
+    is_entered_base_wage = isinstance(provision.value, BaseWage) and provision.origin is Origin.PAGE
+    return path not in UNHASHED_PATHS and not is_entered_base_wage and f".{UNCONFIRMED_CUT_OFF}." not in path
 
 
 def _to_json_value(value: object) -> object:

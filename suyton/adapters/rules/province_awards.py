@@ -44,19 +44,19 @@ def add_own_awards(
     A stored award can become invalid through a later rules file.
     """
     new_pack = pack
-    added_awards = []
+    hashed_awards = []
     errors_by_award = {}
     for award in awards:
         try:
             new_pack = _add_award(new_pack, award, paper_kinds)
-            added_awards.append(asdict(replace(award, citation=Citation("", confirmed=False))))
+            hashed_awards.append(asdict(replace(award, citation=Citation("", confirmed=False))))
         except DataFileFault as error:
             errors_by_award[award] = convert_error_to_refusal(error)
         except DomainError as refusal:
             errors_by_award[award] = refusal
 
-    suffix = f"+{hash_canonical_json(added_awards)[:8]}" if added_awards else ""
-    return replace(new_pack, overlay=pack.overlay + suffix), errors_by_award
+    edition_suffix = f"+{hash_canonical_json(hashed_awards)[:8]}" if hashed_awards else ""
+    return replace(new_pack, overlay=pack.overlay + edition_suffix), errors_by_award
 
 
 def list_known_paper_kinds(packs: Iterable[Pack]) -> tuple[str, ...]:
@@ -118,8 +118,8 @@ def _is_wage_multiple(text: str) -> bool:
 
 def _parse_vnd(text: str) -> int:
     """Parse 1,000 to 9,999,999,999 dong, with or without thousands separators; return 0 for anything else."""
-    is_sum = re.fullmatch(r"\d{4,10}|\d{1,3}([ .,]\d{3}){1,2}|\d([ .,]\d{3}){3}", text, re.ASCII)
-    return int(re.sub(r"\D", "", text)) if is_sum else 0
+    is_amount = re.fullmatch(r"\d{4,10}|\d{1,3}([ .,]\d{3}){1,2}|\d([ .,]\d{3}){3}", text, re.ASCII)
+    return int(re.sub(r"\D", "", text)) if is_amount else 0
 
 
 def _build_toml_table(award: OwnAward) -> dict[str, Any]:

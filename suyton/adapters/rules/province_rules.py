@@ -41,7 +41,6 @@ from suyton.domain.rules.award_rules import (
     Prize,
     Recusal,
     Route,
-    RulesBy,
     Station,
     SubjectKind,
     TieRule,
@@ -49,6 +48,7 @@ from suyton.domain.rules.award_rules import (
     find_route_error,
 )
 from suyton.domain.rules.edition import Origin, Stated, extract_award_id
+from suyton.domain.rules.policies import POLICIES, PolicyType
 from suyton.domain.rules.province_rules import ALLOWANCE_RULE, BASE_WAGE_RULE, BLOC_SCALE_PREFIX, OwnRule
 from suyton.domain.rules.rulebook import CandidateRule
 
@@ -83,9 +83,10 @@ class Shape(StrEnum):
 @dataclass(frozen=True)
 class SettableRule:
     rule: str
+    """The path of the provision in a pack, without its award."""
     shape: Shape
     options: tuple[str, ...] = ()
-    more: Shape | None = None
+    second_value_shape: Shape | None = None
     """The shape of an optional second value: the most that may be chosen, or a group's name."""
 
     @property
@@ -107,29 +108,34 @@ class SettableRule:
 _USUAL_SCALE_RULE = "limit.score_maximum"
 _KEYS_WITH_DEFAULTS = {*table_parsing.DEFAULT_KEYS, *table_parsing.BALLOT_TABLES, table_parsing.UNIT_CUT_OFF}
 _COMPANION_RULES = {"form": "choose_at_most", "equal_scores": "equal_scores_group", "given_name": "given_name_en"}
+_SHAPES_BY_POLICY_TYPE = {
+    PolicyType.CHOICE: Shape.ONE,
+    PolicyType.LIST: Shape.MANY,
+    PolicyType.TEXT: Shape.TEXT,
+    PolicyType.LAST_DAY: Shape.DAY,
+}
 
 
-def _list_enum_values(enum_type: type[StrEnum]) -> tuple[str, ...]:
-    return tuple(member.value for member in enum_type)
+def _list_enum_values(members: Iterable[StrEnum]) -> tuple[str, ...]:
+    return tuple(member.value for member in members)
 
 
-def _list_settable_ballot_rules(body: str) -> Iterator[SettableRule]:
-    yield SettableRule(f"{body}.quorum", Shape.SHARE)
-    yield SettableRule(f"{body}.threshold", Shape.MAJORITY)
-    yield SettableRule(f"{body}.secret", Shape.YES_NO, ("yes", "no"))
-    yield SettableRule(f"{body}.quota", Shape.QUOTA)
-    yield SettableRule(f"{body}.tie", Shape.ONE, _list_enum_values(TieRule))
-    yield SettableRule(f"{body}.second_ballots", Shape.COUNT)
-    yield SettableRule(f"{body}.form", Shape.ONE, _list_enum_values(PaperForm), Shape.COUNT)
-    yield SettableRule(f"{body}.caps_yes", Shape.YES_NO, ("yes", "no"))
-    yield SettableRule(f"{body}.secrecy_least", Shape.COUNT)
+def _list_settable_ballot_rules(ballot_table: str) -> Iterator[SettableRule]:
+    yield SettableRule(f"{ballot_table}.quorum", Shape.SHARE)
+    yield SettableRule(f"{ballot_table}.threshold", Shape.MAJORITY)
+    yield SettableRule(f"{ballot_table}.secret", Shape.YES_NO, ("yes", "no"))
+    yield SettableRule(f"{ballot_table}.quota", Shape.QUOTA)
+    yield SettableRule(f"{ballot_table}.tie", Shape.ONE, _list_enum_values(TieRule))
+    yield SettableRule(f"{ballot_table}.second_ballots", Shape.COUNT)
+    yield SettableRule(f"{ballot_table}.form", Shape.ONE, _list_enum_values(PaperForm), Shape.COUNT)
+    yield SettableRule(f"{ballot_table}.caps_yes", Shape.YES_NO, ("yes", "no"))
+    yield SettableRule(f"{ballot_table}.secrecy_least", Shape.COUNT)
 
 
 def _list_settable_rules() -> Iterator[SettableRule]:
     """Yield each rule that a province can set in a form, with the format (`Shape`) of its value.
 
     `ONE` and `MANY` choose among options, `WAY` is a route, and `MULTIPLE` is a multiple of the base wage.
-    ``more`` is the format of an optional second value, such as the English form of a name.
     """
     yield from _list_settable_ballot_rules("council_ballot")
     yield from _list_settable_ballot_rules("bloc_ballot")
@@ -140,7 +146,7 @@ def _list_settable_rules() -> Iterator[SettableRule]:
     yield SettableRule("publication", Shape.COUNT)
     yield SettableRule("opinions", Shape.TEXT)
     yield SettableRule("publication_after_council", Shape.COUNT)
-    yield SettableRule("given_name", Shape.TEXT, more=Shape.TEXT)
+    yield SettableRule("given_name", Shape.TEXT, second_value_shape=Shape.TEXT)
     yield SettableRule("retired", Shape.YES_NO, ("yes", "no"))
     yield SettableRule("signed_for_by", Shape.MANY, (Role.VICE_CHAIRMAN, Role.CHAIRMAN))
 
@@ -150,24 +156,22 @@ def _list_settable_rules() -> Iterator[SettableRule]:
         yield SettableRule(f"route.{kind}", Shape.WAY)
         if kind is CommendationKind.MERIT:  # blocs rank units, so individuals need another route
             yield SettableRule(f"route.{kind}_within", Shape.WAY)
-    for subject in SubjectKind:
-        yield SettableRule(f"prize.{subject}", Shape.MULTIPLE)
+    for subject_kind in SubjectKind:
+        yield SettableRule(f"prize.{subject_kind}", Shape.MULTIPLE)
 
     yield SettableRule(BASE_WAGE_RULE, Shape.WAGE)
     for name in (*table_parsing.CORE_LIMITS, *table_parsing.FURTHER_LIMITS, *table_parsing.CALENDAR_DAY_LIMITS):
         if f"limit.{name}" != _USUAL_SCALE_RULE:
             yield SettableRule(f"limit.{name}", Shape.COUNT)
-    for name in table_parsing.POLICY_ROLES:
-        yield SettableRule(f"policy.{name}", Shape.ONE, table_parsing.ROLES_IN_EVERY_CASE)
-    for name, enum_type in table_parsing.POLICY_ENUMS.items():
-        if enum_type is not RulesBy:  # the Law says which of its rules judge a year
-            second_value_shape = Shape.TEXT if name in _COMPANION_RULES else None
-            yield SettableRule(f"policy.{name}", Shape.ONE, _list_enum_values(enum_type), more=second_value_shape)
-
-    yield SettableRule("policy.school_year_units", Shape.MANY, _list_enum_values(UnitKind))
-    yield SettableRule("policy.fund", Shape.TEXT)
+    for name, policy in POLICIES.items():
+        if policy.is_settable:
+            yield SettableRule(
+                f"policy.{name}",
+                _SHAPES_BY_POLICY_TYPE[policy.type],
+                options=_list_enum_values(policy.options),
+                second_value_shape=Shape.TEXT if name in _COMPANION_RULES else None,
+            )
     yield SettableRule("general.one_reward_a_year", Shape.MANY)
-    yield SettableRule(table_parsing.LAST_YEAR_UNTIL, Shape.DAY)
     yield SettableRule(_USUAL_SCALE_RULE, Shape.COUNT)  # last, because the blocs' own scales follow it
 
 
@@ -245,7 +249,10 @@ def parse_own_rule(own_rule: OwnRule) -> Provision:
             (*own_rule.value, own_rule.rule.removeprefix(f"{BASE_WAGE_RULE}.")),
         )
     return _parse_rule_value(
-        own_rule, own_rule.rule, settable_rule.shape, own_rule.value[:1] if settable_rule.more else own_rule.value
+        own_rule,
+        own_rule.rule,
+        settable_rule.shape,
+        own_rule.value[:1] if settable_rule.second_value_shape else own_rule.value,
     )
 
 
@@ -343,24 +350,25 @@ def _require_regex_match(text: str, pattern: str) -> str:
 
 
 def format_as_form_values(settable_rule: SettableRule, provision: Stated) -> tuple[str, ...]:
-    facts = dict(provision.facts)
+    """Return the texts with which the rule's form shows this provision."""
+    params = dict(provision.facts)
     match settable_rule.shape:
         case Shape.QUOTA if provision.code == "unlimited":
             return ()
         case Shape.YES_NO:
             return ("yes" if provision.code in {"secret", "caps_yes", "retired"} else "no",)
         case Shape.WAY:
-            return tuple(facts["stations"].split(", "))
+            return tuple(params["stations"].split(", "))
         case Shape.MULTIPLE:
-            multiples = [facts[order_class] for order_class in ORDER_CLASSES if order_class in facts]
-            return ("; ".join(multiples) or facts.get("multiple", ""),)
+            multiples = [params[order_class] for order_class in ORDER_CLASSES if order_class in params]
+            return ("; ".join(multiples) or params.get("multiple", ""),)
         case Shape.WAGE:
-            return (facts["vnd"], facts["since"])
+            return (params["vnd"], params["since"])
         case Shape.DAY:
-            return (facts["day"], facts.get("years", "0"))
+            return (params["day"], params.get("years", "0"))
         case Shape.MANY:
-            return tuple(facts.get("awards", facts.get("value", "")).split(", "))
-    return (facts["value"],)
+            return tuple(params.get("awards", params.get("value", "")).split(", "))
+    return (params["value"],)
 
 
 # --- applying to a pack ---
@@ -377,9 +385,9 @@ def apply_own_rules(pack: Pack, rules: Iterable[OwnRule], national_pack: Pack) -
     for own_rule in sorted(rules, key=lambda rule: rule.award_id != ""):
         overrides |= _expand_rule_to_provisions(own_rule, pack, national_pack)
 
-    own_provisions = {path: provision for path, provision in overrides.items() if provision}
-    check_overlay_not_weaker(national_pack, Overlay(id="", file="", province_id="", provisions=own_provisions))
-    overrides |= keep_silent_members_in_count(own_provisions, national_pack)
+    province_provisions = {path: provision for path, provision in overrides.items() if provision}
+    check_overlay_not_weaker(national_pack, Overlay(id="", file="", province_id="", provisions=province_provisions))
+    overrides |= keep_silent_members_in_count(province_provisions, national_pack)
 
     provisions = {path: provision for path, provision in {**pack.provisions, **overrides}.items() if provision}
     if provisions == pack.provisions:
@@ -456,7 +464,7 @@ def _expand_rule_to_provisions(own_rule: OwnRule, pack: Pack, national_pack: Pac
             raise errors.RuleValueWrong(rule=own_rule.rule, shape=settable_rule.shape)
 
     # Some rules take a second value that sets a companion rule, such as the English form of a name.
-    companion_shape = settable_rule.more
+    companion_shape = settable_rule.second_value_shape
     if companion_shape is None:
         return dict.fromkeys(paths, own_provision)
 
@@ -484,11 +492,11 @@ def _check_own_allowance_references(provisions: Mapping[str, Provision], pack: P
 def _check_route_and_inherit_dossier(provision: Provision, route: Route, pack: Pack, path: str) -> Provision:
     """Validate a route for this pack, and give it the required dossier of the route that it replaces."""
     decided_by = find_award_provision(pack, extract_award_id(path), "decided_by")
-    before = pack.provisions[path].value
+    replaced_route = pack.provisions[path].value
     rule = path.split(".", 2)[2]
     if route.stations not in list_valid_routes(rule, str(decided_by.value if decided_by else "")):
         raise errors.RuleValueWrong(rule="route", shape=Shape.WAY)
-    dossier = before.dossier if isinstance(before, Route) else ()
+    dossier = replaced_route.dossier if isinstance(replaced_route, Route) else ()
     return replace(provision, value=replace(route, dossier=dossier))
 
 
@@ -500,10 +508,10 @@ def _list_paths_set_by_rule(own_rule: OwnRule, provision: Provision, pack: Pack,
     settable_rule = get_settable_rule(own_rule.rule)
     own_award_ids = [award.id for award in pack.awards if award.is_own]
     award_ids = list_awards_for_rule(settable_rule, (award.id for award in pack.awards), pack.provisions, own_award_ids)
-    lacks_award = (
+    needs_missing_award_id = (
         settable_rule.is_set_per_award and not own_rule.award_id and not settable_rule.can_be_set_for_all_awards
     )
-    if lacks_award or (own_rule.award_id and own_rule.award_id not in award_ids):
+    if needs_missing_award_id or (own_rule.award_id and own_rule.award_id not in award_ids):
         raise errors.AwardUnknown(pack=pack.edition_id, award=own_rule.award_id, known=", ".join(award_ids))
 
     yield build_rule_path(own_rule.rule, own_rule.award_id)
@@ -516,11 +524,11 @@ def _list_paths_set_by_rule(own_rule: OwnRule, provision: Provision, pack: Pack,
 
 
 def convert_error_to_refusal(error: DataFileFault) -> errors.DomainError:
-    award = extract_award_id(error.key)
-    rule = error.key.rpartition(".")[2]
+    award_id = extract_award_id(error.key)
+    rule_name = error.key.rpartition(".")[2]
     if isinstance(error, RuleWeakerThanLaw):
         law = describe_provision(error.key, error.law)
-        provision = json.dumps({"code": law.code, "facts": dict(law.facts)})
-        return errors.RuleBelowLaw(source=law.source, provision=provision, award=award)
-    needs = error.needs if isinstance(error, Unfounded) else rule
-    return errors.RequiredRuleMissing(rule=rule, needs=needs, award=award)
+        law_json = json.dumps({"code": law.code, "facts": dict(law.facts)})
+        return errors.RuleBelowLaw(source=law.source, provision=law_json, award=award_id)
+    needed_rule = error.needs if isinstance(error, Unfounded) else rule_name
+    return errors.RequiredRuleMissing(rule=rule_name, needs=needed_rule, award=award_id)

@@ -20,8 +20,8 @@ def render_reference_page() -> Iterator[str]:
     for table in tables:  # the list grows as nested tables are found
         rows = list(_list_rows(table))
         for _, key in rows:
-            if isinstance(key.holds, TableSpec) and key.holds not in tables:
-                tables.append(key.holds)
+            if isinstance(key.content, TableSpec) and key.content not in tables:
+                tables.append(key.content)
 
         yield from ("", f"## {table.title}", "")
         if table.has_source:
@@ -29,15 +29,15 @@ def render_reference_page() -> Iterator[str]:
         yield from ("| key | meaning | value |", "|---|---|---|")
         for key, rows_of_key in groupby(rows, lambda row: row[1]):
             paths = ", ".join(f"`{path}`" for path, _ in rows_of_key)
-            value_description = _format_link(key.holds) if isinstance(key.holds, TableSpec) else key.holds
+            value_description = _format_link(key.content) if isinstance(key.content, TableSpec) else key.content
             yield f"| {paths} | {key.meaning} | {value_description} |"
 
 
 def _list_rows(table: TableSpec, prefix: str = "") -> Iterator[tuple[str, KeySpec]]:
     """List a table's keys by path, with those of the inner tables that have no section of their own."""
     for name, key in table.keys.items():
-        if isinstance(key.holds, TableSpec) and not key.holds.title:
-            yield from _list_rows(key.holds, f"{prefix}{name}.")
+        if isinstance(key.content, TableSpec) and not key.content.title:
+            yield from _list_rows(key.content, f"{prefix}{name}.")
         else:
             yield prefix + name, key
 

@@ -18,24 +18,24 @@ from suyton.domain.rules.award_rules import LAST_STATION_BY_AUTHORITY, Citation
 class Retention:
     """Retention periods in years, by who decides the award. 0 means permanent."""
 
-    years: Mapping[str, int]
+    years_by_authority: Mapping[str, int]
     citation: Citation
-    until_archived: int
+    years_until_handover: int
     """Years until permanent records must be handed to the historical archive."""
-    archived_by: Citation
+    handover_citation: Citation
 
     def compute_last_retention_day(self, case: Nomination, decided_by: str) -> date | None:
         """Return the last day of a dossier's retention period, or None if it must be retained permanently."""
-        years = self.years[decided_by]
+        years = self.years_by_authority[decided_by]
         if not years and case.stage not in ONCE_GRANTED_STAGES:
-            years = self.years["chairman"]
+            years = self.years_by_authority["chairman"]
         # The date of a decision is typed in, so a wrong one must not shorten the period.
         closed_at = max(case.stage_since, case.decided_at or case.stage_since)
-        closed_in = closed_at.astimezone(HANOI).year
-        return date(closed_in + years, 12, 31) if years else None
+        closing_year = closed_at.astimezone(HANOI).year
+        return date(closing_year + years, 12, 31) if years else None
 
     def compute_handover_deadline(self, year: int) -> date:
-        return date(year + self.until_archived, 12, 31)
+        return date(year + self.years_until_handover, 12, 31)
 
 
 @cache

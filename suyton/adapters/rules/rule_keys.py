@@ -7,6 +7,7 @@ from suyton.adapters.rules import table_parsing, value_parsing
 from suyton.adapters.toml_reader import Section
 from suyton.domain.record.record import DISCIPLINE_LEVELS, INITIATIVE_SCOPES, RatingLevel
 from suyton.domain.rules import allowance, award_rules
+from suyton.domain.rules.policies import POLICIES, Policy, PolicyType
 from suyton.domain.rules.rulebook import CandidateRule
 
 ANY_NAME = "<name>"
@@ -16,7 +17,7 @@ ANY_NAME = "<name>"
 @dataclass(frozen=True)
 class KeySpec:
     meaning: str
-    holds: "str | TableSpec"
+    content: "str | TableSpec"
     """The values that are allowed, or the table below this key."""
 
 
@@ -32,16 +33,16 @@ class TableSpec:
         return {**self.keys, **SOURCE.keys} if self.has_source else self.keys
 
 
-def _one_of(choices: Iterable[str]) -> str:
+def _describe_choice(choices: Iterable[str]) -> str:
     return "one of " + ", ".join(f"`{choice}`" for choice in choices)
 
 
-def _list_of(choices: Iterable[str]) -> str:
+def _describe_list(choices: Iterable[str]) -> str:
     return "a list of " + ", ".join(f"`{choice}`" for choice in choices)
 
 
-def _value(meaning: str, holds: str) -> KeySpec:
-    return KeySpec(meaning, TableSpec({"value": KeySpec(meaning, holds)}, has_source=True))
+def _value(meaning: str, allowed_values: str) -> KeySpec:
+    return KeySpec(meaning, TableSpec({"value": KeySpec(meaning, allowed_values)}, has_source=True))
 
 
 def _each(meaning: str, names: Iterable[str], table: TableSpec) -> KeySpec:
@@ -86,12 +87,16 @@ BALLOT = TableSpec(
         "quota": _value(
             "The most candidates that one ballot puts forward.", f'{COUNT}, or `"{value_parsing.UNLIMITED}"`'
         ),
-        "tie": _value("What settles a tie for the last place.", _one_of(award_rules.TieRule)),
-        "form": _value("Whether a voter answers for each candidate or marks some.", _one_of(award_rules.PaperForm)),
+        "tie": _value("What settles a tie for the last place.", _describe_choice(award_rules.TieRule)),
+        "form": _value(
+            "Whether a voter answers for each candidate or marks some.", _describe_choice(award_rules.PaperForm)
+        ),
         "choose_at_most": _value("The most marks on a paper of the form `choose`.", COUNT),
         "caps_yes": _value("Whether a paper may have no more yes votes than the quota.", YES_NO),
         "second_ballots": _value("How often tied candidates are voted on again.", COUNT),
-        "recusal": _value("What a unit does about its own nomination. Only for blocs.", _one_of(award_rules.Recusal)),
+        "recusal": _value(
+            "What a unit does about its own nomination. Only for blocs.", _describe_choice(award_rules.Recusal)
+        ),
         "secrecy_least": _value("The fewest papers for which secrecy is promised.", COUNT),
     },
     "Ballot",
@@ -109,11 +114,11 @@ EARLIER_AWARD = TableSpec(
 )
 CONDITION = TableSpec(
     {
-        "measure": KeySpec("What is checked. Required.", _one_of(award_rules.Measure)),
+        "measure": KeySpec("What is checked. Required.", _describe_choice(award_rules.Measure)),
         "any_of": KeySpec(
             "What counts. Required for every measure that has a choice.",
-            f"award ids; for ratings {_list_of(RatingLevel)}; for initiatives {_list_of(INITIATIVE_SCOPES)}; "
-            f"for discipline {_list_of(DISCIPLINE_LEVELS)}; or the name of one share or attested fact",
+            f"award ids; for ratings {_describe_list(RatingLevel)}; for initiatives {_describe_list(INITIATIVE_SCOPES)}; "
+            f"for discipline {_describe_list(DISCIPLINE_LEVELS)}; or the name of one share or attested fact",
         ),
         "years": KeySpec("The number of years in a row, ending with the year under review.", COUNT),
         "count": KeySpec("The fewest initiatives, members or years of a movement.", COUNT),
@@ -121,7 +126,7 @@ CONDITION = TableSpec(
         "evidence": KeySpec("The papers that prove it.", PAPERS),
         "held": KeySpec("Earlier awards, any of which proves an attested fact. A list of tables.", EARLIER_AWARD),
         "kinds": KeySpec(
-            "The kinds of commendation that it is for. Left out: all.", _list_of(award_rules.CommendationKind)
+            "The kinds of commendation that it is for. Left out: all.", _describe_list(award_rules.CommendationKind)
         ),
         "name_vi": KeySpec("The wording of a province's own attested fact.", TEXT),
         "name_en": KeySpec("The same in English.", TEXT),
@@ -138,10 +143,10 @@ GROUND = TableSpec(
         "name_en": KeySpec("The same in English.", TEXT),
         "kinds": KeySpec(
             "The kinds of commendation that it is for. Required for a new ground.",
-            _list_of(award_rules.CommendationKind),
+            _describe_list(award_rules.CommendationKind),
         ),
         "subjects": KeySpec(
-            "The nominees that it is for. Required for a new ground.", _list_of(award_rules.SubjectKind)
+            "The nominees that it is for. Required for a new ground.", _describe_list(award_rules.SubjectKind)
         ),
         "evidence": KeySpec("The papers that it needs besides the dossier.", PAPERS),
         "condition": _each("A condition that must hold on this ground.", [ANY_NAME], CONDITION),
@@ -151,22 +156,26 @@ GROUND = TableSpec(
 )
 ALLOWANCE = TableSpec(
     {
-        "per": KeySpec("Who shares the places. Required.", _one_of(allowance.AllowanceScope)),
-        "if_exceeded": KeySpec("What happens to a case over it. Required.", _one_of(allowance.IfExceeded)),
+        "per": KeySpec("Who shares the places. Required.", _describe_choice(allowance.AllowanceScope)),
+        "if_exceeded": KeySpec("What happens to a case over it. Required.", _describe_choice(allowance.IfExceeded)),
         "number": KeySpec("The number of places. Give this or `share`.", "a whole number from 0"),
         "share": KeySpec("The places as a share.", 'a share such as `"10%"` or `"1/3"`'),
-        "share_of": KeySpec("What `share` is a share of.", _one_of(allowance.ShareBase)),
-        "rounding": KeySpec("How a share is rounded. Left out: down.", _one_of(allowance.Rounding)),
+        "share_of": KeySpec("What `share` is a share of.", _describe_choice(allowance.ShareBase)),
+        "rounding": KeySpec("How a share is rounded. Left out: down.", _describe_choice(allowance.Rounding)),
         "of_award": KeySpec("The other award whose nominees are the base of `award_nominees`.", "an award id"),
         "except_ground": KeySpec("Nominees on this ground take no place.", "a ground's name"),
-        "counted_from": KeySpec("The step at which a case takes its place.", _one_of(allowance.Milestone)),
-        "recipients": KeySpec("The nominees that are counted. Left out: all.", _one_of(allowance.RecipientGroup)),
-        "commendation": KeySpec("Only for this kind of commendation.", _one_of(award_rules.CommendationKind)),
+        "counted_from": KeySpec("The step at which a case takes its place.", _describe_choice(allowance.Milestone)),
+        "recipients": KeySpec(
+            "The nominees that are counted. Left out: all.", _describe_choice(allowance.RecipientGroup)
+        ),
+        "commendation": KeySpec("Only for this kind of commendation.", _describe_choice(award_rules.CommendationKind)),
         "bloc_ids": KeySpec(
             "Only for each of these blocs, instead of the other allowances per bloc.", "a list of bloc ids"
         ),
         "unit_ids": KeySpec("Only for each of these units.", "a list of unit ids"),
-        "unit_kind": KeySpec("Only for each unit of this kind that no allowance names.", _one_of(award_rules.UnitKind)),
+        "unit_kind": KeySpec(
+            "Only for each unit of this kind that no allowance names.", _describe_choice(award_rules.UnitKind)
+        ),
         "other_units": KeySpec("Only for each unit that no allowance names by id or kind.", YES_NO),
     },
     "Allowance",
@@ -176,7 +185,7 @@ ROUTE = TableSpec(
     {
         "stations": KeySpec(
             "The bodies in order. Required.",
-            _list_of(station for station in award_rules.Station if station != "opinions"),
+            _describe_list(station for station in award_rules.Station if station != "opinions"),
         ),
         "dossier": KeySpec(
             "The papers that replace the award's `dossier`. Not for a route that ends in `_within`.", PAPERS
@@ -197,8 +206,10 @@ PRIZE = TableSpec(
 )
 DEFAULTS = TableSpec(
     {
-        "candidates": _value("Who stands in a bloc's ballot: any member, or those who lead.", _one_of(CandidateRule)),
-        "signed_for_by": _value("Who may sign for the Chairman.", _list_of(("vice_chairman", "chairman"))),
+        "candidates": _value(
+            "Who stands in a bloc's ballot: any member, or those who lead.", _describe_choice(CandidateRule)
+        ),
+        "signed_for_by": _value("Who may sign for the Chairman.", _describe_list(("vice_chairman", "chairman"))),
         "publication": _value("The working days for which a name is open to objections.", COUNT),
         "bloc_ballot": KeySpec("The bloc's vote.", BALLOT),
         "council_ballot": KeySpec("The council's vote.", BALLOT),
@@ -212,11 +223,11 @@ AWARD = TableSpec(
     {
         "name_vi": KeySpec("The name of a new award.", TEXT),
         "name_en": KeySpec("The same in English.", TEXT),
-        "category": KeySpec("Whether a new award is a title.", _one_of(award_rules.AwardCategory)),
+        "category": KeySpec("Whether a new award is a title.", _describe_choice(award_rules.AwardCategory)),
         "created_by": KeySpec("The text that creates a new award.", SOURCE),
-        "subjects": _value("Who may receive it.", _list_of(award_rules.SubjectKind)),
-        "units": _value("The kinds of unit that may receive it.", _list_of(award_rules.UnitKind)),
-        "decided_by": _value("Who decides.", _one_of(award_rules.LAST_STATION_BY_AUTHORITY)),
+        "subjects": _value("Who may receive it.", _describe_list(award_rules.SubjectKind)),
+        "units": _value("The kinds of unit that may receive it.", _describe_list(award_rules.UnitKind)),
+        "decided_by": _value("Who decides.", _describe_choice(award_rules.LAST_STATION_BY_AUTHORITY)),
         "dossier": _value("The papers that a nomination needs.", PAPERS),
         "cut_off": KeySpec("The last day to send a year's dossier.", LAST_DAY),
         table_parsing.UNCONFIRMED_CUT_OFF: _each(
@@ -240,30 +251,21 @@ AWARD = TableSpec(
     },
     "Award",
 )
-_POLICY_MEANINGS = {
-    "silence": "What follows if a consulted agency does not answer.",
-    "unproven": "Whether a claim that the record does not prove may pass with a reason.",
-    "stand_ins": "Whether a council member may send somebody else.",
-    "unreturned_opinions": "How a written opinion counts that is never returned, unless a decree counts all members.",
-    "voting_form": "Whether the council votes on one paper or item by item.",
-    "equal_scores": "How units with equal totals are placed.",
-    "rules_by": "Which date selects the pack for a year's merit outside a bloc.",
-    "year_plan": "Whether a bloc must begin its year with a plan.",
-}
-POLICIES = TableSpec(
-    {
-        **{name: _value(_POLICY_MEANINGS[name], _one_of(kind)) for name, kind in table_parsing.POLICY_ENUMS.items()},
-        "equal_scores_group": _value("The group of criteria that parts equal totals.", TEXT),
-        "escalation_role": _value(
-            "Who is notified when a deadline passes.", _one_of(table_parsing.ROLES_IN_EVERY_CASE)
-        ),
-        "lateness_waived_by": _value("Who may accept a late dossier.", _one_of(table_parsing.ROLES_IN_EVERY_CASE)),
-        "fund": _value("The fund that pays, in the words of the decision.", TEXT),
-        "school_year_units": _value("The kinds of unit whose year is the school year.", _list_of(award_rules.UnitKind)),
-        "last_year_until": KeySpec("The day until which the year under review stays open.", LAST_DAY),
-    },
-    "Policies",
-)
+
+
+def _describe_policy(policy: Policy) -> KeySpec:
+    match policy.type:
+        case PolicyType.CHOICE:
+            return _value(policy.meaning, _describe_choice(policy.options))
+        case PolicyType.LIST:
+            return _value(policy.meaning, _describe_list(policy.options))
+        case PolicyType.TEXT:
+            return _value(policy.meaning, TEXT)
+        case PolicyType.LAST_DAY:
+            return KeySpec(policy.meaning, LAST_DAY)
+
+
+POLICY_TABLE = TableSpec({name: _describe_policy(policy) for name, policy in POLICIES.items()}, "Policies")
 GENERAL_RULE = TableSpec(
     {
         "awards": KeySpec("The awards between which it applies. Left out: all.", AWARDS),
@@ -308,7 +310,7 @@ RULE_FILE = TableSpec(
         "default": KeySpec(
             "The rules for every award for which the file sets none. They never loosen a pack's rule.", DEFAULTS
         ),
-        "policy": KeySpec("How the province works.", POLICIES),
+        "policy": KeySpec("How the province works.", POLICY_TABLE),
         "general": _each("A rule across awards. It applies if it is there.", award_rules.GeneralRuleId, GENERAL_RULE),
         "limit": KeySpec("", TableSpec(dict.fromkeys(_LIMITS, _value("A time limit, or the score scale.", COUNT)))),
         "bloc_score_maximum": KeySpec(
@@ -324,9 +326,9 @@ def check_keys_known(section: Section, table: TableSpec = RULE_FILE) -> None:
     """Raise DataFileFault for the first unknown key at any depth, listing the keys that its table allows."""
     keys = table.all_keys
     for name in section.list_keys():
-        key = keys.get(name) or keys.get(ANY_NAME)
-        if key is None:
+        key_spec = keys.get(name) or keys.get(ANY_NAME)
+        if key_spec is None:
             section.raise_invalid_key(name, "is not known here", ", ".join(keys))
-        if isinstance(key.holds, TableSpec):
-            for inner in section.list_inner_tables(name):
-                check_keys_known(inner, key.holds)
+        if isinstance(key_spec.content, TableSpec):
+            for inner_section in section.list_inner_tables(name):
+                check_keys_known(inner_section, key_spec.content)

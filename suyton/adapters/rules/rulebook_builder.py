@@ -1,7 +1,7 @@
 """Assembles a pack's provisions into the rulebook that a case carries."""
 
 from collections.abc import Iterator
-from dataclasses import replace
+from dataclasses import fields, replace
 from typing import Any, TypeVar, cast
 
 from suyton.adapters.rules.pack import AwardName, Pack
@@ -23,7 +23,6 @@ from suyton.domain.rules.award_rules import (
     Citation,
     Condition,
     CutOff,
-    EqualScores,
     GeneralRule,
     GeneralRuleId,
     Ground,
@@ -32,15 +31,12 @@ from suyton.domain.rules.award_rules import (
     Prize,
     Recusal,
     Route,
-    Silence,
-    StandIns,
     SubjectKind,
     TieRule,
     UnitKind,
-    Unproven,
+)
+from suyton.domain.rules.policies import (
     Unreturned,
-    VotingForms,
-    YearPlan,
 )
 from suyton.domain.rules.province_rules import BLOC_SCALE_PREFIX
 from suyton.domain.rules.rulebook import AwardRule, BallotRule, CandidateRule, Rulebook
@@ -50,16 +46,16 @@ TermT = TypeVar("TermT")
 
 def build_rulebook(pack: Pack, calendar: WorkingCalendar, sha256: str) -> Rulebook:
     limits = _collect_limits(pack)
-    policy = {name: str(provision.value) for name, provision in _list_provisions_under(pack, "policy.")}
-    school_year_provision = pack.provisions.get("policy.school_year_units")
-    unreturned_policy = Unreturned(policy.get(UNRETURNED_OPINIONS, Unreturned.AGAINST))
+    core_limits: dict[str, Any] = {name: limits.pop(name) for name in CORE_LIMITS}
+    policies = _collect_policies(pack)
+    unreturned_policy = policies.get(UNRETURNED_OPINIONS, Rulebook.unreturned_opinions)
 
     return Rulebook(
         pack_id=pack.edition_id,
         pack_sha256=sha256,
         chosen_because=pack.because,
         awards=tuple(_build_award_rule(pack, award, unreturned_policy) for award in pack.awards),
-        **{name: limits.pop(name) for name in CORE_LIMITS},
+        **core_limits,
         days_off=calendar.days_off,
         days_worked=calendar.days_worked,
         limits_end_on_working_days=True,
@@ -68,18 +64,7 @@ def build_rulebook(pack: Pack, calendar: WorkingCalendar, sha256: str) -> Rulebo
         general=_build_general_rules(pack),
         base_wages=_list_base_wages(pack),
         prize_rounding=_get_prize_rounding(pack),
-        silence=Silence(policy.get("silence", Silence.ESCALATE)),
-        escalation_role=Role(policy.get("escalation_role", Role.CHAIRMAN)),
-        lateness_waived_by=Role(policy.get("lateness_waived_by", Role.CHAIRMAN)),
-        fund=policy.get("fund", ""),
-        unproven=Unproven(policy.get("unproven", Unproven.NOTE)),
-        stand_ins=StandIns(policy.get("stand_ins", StandIns.REFUSED)),
-        unreturned_opinions=unreturned_policy,
-        voting_form=VotingForms(policy.get("voting_form", VotingForms.CHOSEN)),
-        equal_scores=EqualScores(policy.get("equal_scores", EqualScores.SHARED)),
-        equal_scores_group=policy.get("equal_scores_group", ""),
-        year_plan=YearPlan(policy.get("year_plan", YearPlan.FREE)),
-        school_year_units=cast(tuple[UnitKind, ...], school_year_provision.value if school_year_provision else ()),
+        **policies,
         bloc_score_maxima={
             bloc_id: provision.value_as_limit for bloc_id, provision in _list_provisions_under(pack, BLOC_SCALE_PREFIX)
         },
@@ -88,8 +73,16 @@ def build_rulebook(pack: Pack, calendar: WorkingCalendar, sha256: str) -> Rulebo
 
 def find_award_provision(pack: Pack, award_id: str, key: str) -> Provision | None:
     """Return the award's own provision, else the default for all awards, else None."""
-    its_own = pack.provisions.get(f"award.{award_id}.{key}")
-    return its_own or pack.provisions.get(f"default.{key}")
+    award_provision = pack.provisions.get(f"award.{award_id}.{key}")
+    return award_provision or pack.provisions.get(f"default.{key}")
+
+
+def _collect_policies(pack: Pack) -> dict[str, Any]:
+    """Return the values of the policies that the pack sets and that a case carries, by name."""
+    carried_names = {rulebook_field.name for rulebook_field in fields(Rulebook)}
+    return {
+        name: provision.value for name, provision in _list_provisions_under(pack, "policy.") if name in carried_names
+    }
 
 
 def _collect_limits(pack: Pack) -> dict[str, Limit]:
@@ -180,10 +173,10 @@ def _get_prize_rounding(pack: Pack) -> int:
     return cast(int, provision.value) if provision else 1
 
 
-def _build_ballot_rule(pack: Pack, award_id: str, body: str) -> BallotRule:
+def _build_ballot_rule(pack: Pack, award_id: str, ballot_table: str) -> BallotRule:
     provisions = {}
     for name in BALLOT_KEYS:
-        if provision := find_award_provision(pack, award_id, f"{body}.{name}"):
+        if provision := find_award_provision(pack, award_id, f"{ballot_table}.{name}"):
             provisions[name] = provision
 
     values: dict[str, Any] = {name: provision.value for name, provision in provisions.items()}

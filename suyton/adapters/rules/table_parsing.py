@@ -6,16 +6,9 @@ from suyton.adapters.rules import value_parsing
 from suyton.adapters.rules.allowances import parse_allowance
 from suyton.adapters.rules.provision import Provision, read_provision
 from suyton.adapters.toml_reader import Section
-from suyton.domain.authority import Role
-from suyton.domain.rules.award_rules import (
-    EqualScores,
-    RulesBy,
-    Silence,
-    StandIns,
-    Unproven,
-    Unreturned,
-    VotingForms,
-    YearPlan,
+from suyton.domain.rules.policies import (
+    POLICIES,
+    PolicyType,
 )
 
 BALLOT_TABLES = ("bloc_ballot", "council_ballot")
@@ -61,19 +54,6 @@ FURTHER_LIMITS = tuple(
 CALENDAR_DAY_LIMITS = tuple(
     f"{name}_limit_days" for name in ("correction", "recovery", "complaint", "movement_dossier")
 )
-POLICY_ENUMS = {
-    "silence": Silence,
-    "unproven": Unproven,
-    "stand_ins": StandIns,
-    "unreturned_opinions": Unreturned,
-    "voting_form": VotingForms,
-    "equal_scores": EqualScores,
-    "rules_by": RulesBy,
-    "year_plan": YearPlan,
-}
-POLICY_ROLES = ("escalation_role", "lateness_waived_by")
-ROLES_IN_EVERY_CASE = (Role.CHAIRMAN, Role.VICE_CHAIRMAN, Role.STANDING_OFFICER)
-POLICY_TEXTS = ("fund", "equal_scores_group")
 UNIT_CUT_OFF = "unit_cut_off"
 """The table of last days by kind of unit, for one award or as a default."""
 UNCONFIRMED_CUT_OFF = "unconfirmed_cut_off"
@@ -107,25 +87,27 @@ def parse_non_award_provisions(root: Section) -> ProvisionsByPath:
     return provisions
 
 
-def parse_award_provisions(award: Section) -> ProvisionsByPath:
-    provisions = _parse_simple_and_ballot_rules(award, (*PLAIN_KEYS, "units", "publication", "orders", "medals"))
-    provisions |= _parse_simple_and_ballot_rules(award, ("opinions", "publication_after_council"))
-    provisions |= _parse_simple_and_ballot_rules(award, ("retired",))
-    for name in filter(award.has_key, ("given_name", "given_name_en")):
-        provisions[award.format_key_path(name)] = _parse_provision(award, name, value_parsing.parse_award_name)
-    if award.has_key("cut_off"):
-        table = award.get_table("cut_off")
+def parse_award_provisions(award_table: Section) -> ProvisionsByPath:
+    provisions = _parse_simple_and_ballot_rules(award_table, (*PLAIN_KEYS, "units", "publication", "orders", "medals"))
+    provisions |= _parse_simple_and_ballot_rules(award_table, ("opinions", "publication_after_council"))
+    provisions |= _parse_simple_and_ballot_rules(award_table, ("retired",))
+    for name in filter(award_table.has_key, ("given_name", "given_name_en")):
+        provisions[award_table.format_key_path(name)] = _parse_provision(
+            award_table, name, value_parsing.parse_award_name
+        )
+    if award_table.has_key("cut_off"):
+        table = award_table.get_table("cut_off")
         provisions[table.path] = read_provision(table, value_parsing.parse_submission_deadline(table))
 
-    provisions |= _parse_table_entries(award, UNIT_CUT_OFF, value_parsing.parse_unit_deadline)
-    provisions |= _parse_table_entries(award, UNCONFIRMED_CUT_OFF, value_parsing.parse_unit_deadline)
-    provisions |= _parse_table_entries(award, "prize", value_parsing.parse_prize)
-    provisions |= _parse_table_entries(award, "route", value_parsing.parse_route)
-    provisions |= _parse_table_entries(award, "requirement", value_parsing.parse_eligibility_condition)
-    provisions |= _parse_table_entries(award, "allowance", parse_allowance)
+    provisions |= _parse_table_entries(award_table, UNIT_CUT_OFF, value_parsing.parse_unit_deadline)
+    provisions |= _parse_table_entries(award_table, UNCONFIRMED_CUT_OFF, value_parsing.parse_unit_deadline)
+    provisions |= _parse_table_entries(award_table, "prize", value_parsing.parse_prize)
+    provisions |= _parse_table_entries(award_table, "route", value_parsing.parse_route)
+    provisions |= _parse_table_entries(award_table, "requirement", value_parsing.parse_eligibility_condition)
+    provisions |= _parse_table_entries(award_table, "allowance", parse_allowance)
 
-    if award.has_key("ground"):
-        grounds_table = award.get_table("ground")
+    if award_table.has_key("ground"):
+        grounds_table = award_table.get_table("ground")
         for ground_id in grounds_table.list_keys():
             provisions |= _parse_ground_provisions(grounds_table.get_table(ground_id), ground_id)
     return provisions
@@ -137,8 +119,8 @@ def _parse_simple_and_ballot_rules(section: Section, keys: tuple[str, ...]) -> P
         section.format_key_path(name): _parse_provision(section, name, value_parsing.parse_award_provision_value)
         for name in present_keys
     }
-    for body in BALLOT_TABLES:
-        provisions |= _parse_table_entries(section, body, value_parsing.parse_award_provision_value)
+    for ballot_table in BALLOT_TABLES:
+        provisions |= _parse_table_entries(section, ballot_table, value_parsing.parse_award_provision_value)
     return provisions
 
 
@@ -174,12 +156,13 @@ def _parse_general_rule_value(section: Section, name: str) -> object:
 
 
 def _parse_policy_value(section: Section, name: str) -> object:
-    if section.path == LAST_YEAR_UNTIL:
-        return value_parsing.parse_submission_deadline(section)
-    if name == "school_year_units":
-        return value_parsing.parse_award_provision_value(section, "units")
-    if name in POLICY_TEXTS:
-        return section.get_text("value")
-    if name in POLICY_ROLES:
-        return Role(value_parsing.parse_choice(section, "value", ROLES_IN_EVERY_CASE))
-    return value_parsing.parse_enum(section, "value", POLICY_ENUMS[name])
+    policy = POLICIES[name]
+    match policy.type:
+        case PolicyType.CHOICE:
+            return value_parsing.parse_enum(section, "value", policy.options)
+        case PolicyType.LIST:
+            return value_parsing.parse_enum_list(section, "value", policy.options)
+        case PolicyType.TEXT:
+            return section.get_text("value")
+        case PolicyType.LAST_DAY:
+            return value_parsing.parse_submission_deadline(section)

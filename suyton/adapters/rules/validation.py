@@ -17,7 +17,6 @@ from suyton.domain.rules.award_rules import (
     Citation,
     Condition,
     CutOff,
-    EqualScores,
     Ground,
     PaperForm,
     Prize,
@@ -25,10 +24,10 @@ from suyton.domain.rules.award_rules import (
     Recusal,
     Route,
     Station,
-    Unreturned,
     find_route_error,
 )
 from suyton.domain.rules.leniency import LegalProcedure
+from suyton.domain.rules.policies import EqualScores, Unreturned
 from suyton.domain.rules.rulebook import CandidateRule
 
 REQUIRED_BALLOT_KEYS = ("threshold", "quorum", "secret", "quota")
@@ -74,14 +73,14 @@ def check_overlay_not_weaker(pack: Pack, overlay: Overlay) -> None:
             raise RuleWeakerThanLaw(overlay.file, path, law, pack)
 
 
-def find_stricter_law(pack: Pack, path: str, own_value: object) -> Provision | None:
+def find_stricter_law(pack: Pack, path: str, province_value: object) -> Provision | None:
     _, award_id, key = path.split(".", 2) if path.startswith("award.") else ("", "", path)
     law = find_award_provision(pack, award_id, key) if award_id else pack.provisions.get(path)
     if law is None or not _get_binding_source(law):
         return None
     if key.endswith("dossier"):
-        return law if set(cast(Papers, law.value)) - set(cast(Papers, own_value)) else None
-    return law if _is_weaker_than_law(own_value, law.value) else None
+        return law if set(cast(Papers, law.value)) - set(cast(Papers, province_value)) else None
+    return law if _is_weaker_than_law(province_value, law.value) else None
 
 
 def _get_binding_source(provision: Provision | None) -> str:
@@ -89,24 +88,28 @@ def _get_binding_source(provision: Provision | None) -> str:
     return source if source.startswith(BINDING_CITATION_PREFIXES) else ""
 
 
-def is_looser(key: str, value: object, other: object) -> bool:
+def is_looser(key: str, value: object, other_value: object) -> bool:
     """Return whether a value of a key in ``[default]`` asks for less than another.
 
     Keys without an order, such as ``tie`` and ``form``, are never looser.
     """
     _, _, rule_name = key.rpartition(".")
-    match rule_name, value, other:
+    match rule_name, value, other_value:
         case "quota", int() | None, int() | None:
-            return (value or inf) > (other or inf)
+            return (value or inf) > (other_value or inf)
         case "publication", int(), int():
-            return value < other
+            return value < other_value
         case "candidates", _, _:
-            return value is CandidateRule.ANY_MEMBER and other is CandidateRule.TOP_SCORER
+            return value is CandidateRule.ANY_MEMBER and other_value is CandidateRule.TOP_SCORER
         case "signed_for_by", tuple(), tuple():
-            return bool({*value} - {*other, Role.CHAIRMAN})
+            return bool({*value} - {*other_value, Role.CHAIRMAN})
         case _, CutOff(), CutOff():
-            return (value.years_later, value.month, value.day) > (other.years_later, other.month, other.day)
-    return _is_weaker_than_law(value, other)
+            return (value.years_later, value.month, value.day) > (
+                other_value.years_later,
+                other_value.month,
+                other_value.day,
+            )
+    return _is_weaker_than_law(value, other_value)
 
 
 def read_legal_procedure(national_pack: Pack, award_id: str) -> LegalProcedure:
@@ -118,12 +121,12 @@ def read_legal_procedure(national_pack: Pack, award_id: str) -> LegalProcedure:
     return LegalProcedure(council_source, str(decider.value), _get_binding_source(decider))
 
 
-def keep_silent_members_in_count(own: Provisions, national_pack: Pack) -> dict[str, Provision]:
+def keep_silent_members_in_count(province_provisions: Provisions, national_pack: Pack) -> dict[str, Provision]:
     """Return provisions that count unreturned opinions as votes against, where a decree counts all council members.
 
     They are needed only if the province's policy leaves unreturned opinions out of the count.
     """
-    policy = own.get(f"policy.{UNRETURNED_OPINIONS}")
+    policy = province_provisions.get(f"policy.{UNRETURNED_OPINIONS}")
     if policy is None or policy.value is not Unreturned.LEFT_OUT:
         return {}
     sources_by_award_id = {
@@ -138,23 +141,23 @@ def keep_silent_members_in_count(own: Provisions, national_pack: Pack) -> dict[s
     }
 
 
-def _is_weaker_than_law(own_value: object, law: object) -> bool:
-    match own_value, law:
+def _is_weaker_than_law(province_value: object, law_value: object) -> bool:
+    match province_value, law_value:
         case bool(), bool():
-            return law and not own_value
+            return law_value and not province_value
         case Allowance(), Allowance():  # Any change counts as weaker; a stricter allowance needs its own name.
-            return own_value.get_terms() != law.get_terms()
+            return province_value.get_terms() != law_value.get_terms()
         case Prize(), Prize():
-            return own_value.multiple < law.multiple
+            return province_value.multiple < law_value.multiple
         case Ratio(), Ratio():
-            return own_value.least_of(_LARGE_ELECTORATE) < law.least_of(_LARGE_ELECTORATE)
+            return province_value.least_of(_LARGE_ELECTORATE) < law_value.least_of(_LARGE_ELECTORATE)
         case Condition(), Condition():
-            least_shares = (own_value.at_least, law.at_least)
+            least_shares = (province_value.at_least, law_value.at_least)
             return (
-                own_value.measure is not law.measure
-                or own_value.any_of not in {law.any_of, *((name,) for name in law.formerly)}
-                or not set(own_value.formerly) <= set(law.formerly)
-                or (own_value.years < law.years or own_value.count < law.count)
+                province_value.measure is not law_value.measure
+                or province_value.any_of not in {law_value.any_of, *((name,) for name in law_value.formerly)}
+                or not set(province_value.formerly) <= set(law_value.formerly)
+                or (province_value.years < law_value.years or province_value.count < law_value.count)
                 or (None not in least_shares and _is_weaker_than_law(*least_shares))
             )
     return False
@@ -171,8 +174,8 @@ def check_pack_complete(pack: Pack) -> None:
             _raise_missing_provision(pack, f"limit.{name}", "a table with value and citation")
 
     required_keys: list[str] = list(PLAIN_KEYS)
-    for body in BALLOT_TABLES:
-        required_keys.extend(f"{body}.{name}" for name in REQUIRED_BALLOT_KEYS)
+    for ballot_table in BALLOT_TABLES:
+        required_keys.extend(f"{ballot_table}.{name}" for name in REQUIRED_BALLOT_KEYS)
 
     for award in pack.awards:
         for key in required_keys:
@@ -181,10 +184,10 @@ def check_pack_complete(pack: Pack) -> None:
         _check_province_award_overrides(pack, award)
         _check_award_routes(pack, award.id)
         _check_no_council_recusal(pack, award.id)
-        for body in BALLOT_TABLES:
-            _check_ballot_choice_limits(pack, award.id, body)
-            _check_revote_has_quota(pack, award.id, body)
-            _check_secrecy_minimum_applies(pack, award.id, body)
+        for ballot_table in BALLOT_TABLES:
+            _check_ballot_choice_limits(pack, award.id, ballot_table)
+            _check_revote_has_quota(pack, award.id, ballot_table)
+            _check_secrecy_minimum_applies(pack, award.id, ballot_table)
 
     _check_tiebreak_group_named(pack)
     _check_no_orphan_provisions(pack)
@@ -240,13 +243,13 @@ def _check_award_routes(pack: Pack, award_id: str) -> None:
                     raise DataFileFault(provision.file, f"{path}.kinds", problem, ", ".join(sorted(kinds_with_route)))
 
 
-def _check_ballot_choice_limits(pack: Pack, award_id: str, body: str) -> None:
+def _check_ballot_choice_limits(pack: Pack, award_id: str, ballot_table: str) -> None:
     """Check that ``choose_at_most`` and ``caps_yes`` fit the ballot's form and quota."""
-    provisions = {key: find_award_provision(pack, award_id, f"{body}.{key}") for key in BALLOT_KEYS}
+    provisions = {key: find_award_provision(pack, award_id, f"{ballot_table}.{key}") for key in BALLOT_KEYS}
     values = {key: provision.value for key, provision in provisions.items() if provision}
     is_choice_form = values.get("form") is PaperForm.CHOOSE
 
-    ballot_path = f"award.{award_id}.{body}"
+    ballot_path = f"award.{award_id}.{ballot_table}"
     if is_choice_form and values["quota"] is None and "choose_at_most" not in values:
         _raise_missing_provision(pack, f"{ballot_path}.choose_at_most", "how many may be chosen, or a quota")
 
@@ -276,11 +279,12 @@ def _check_ballot_choice_limits(pack: Pack, award_id: str, body: str) -> None:
         )
 
 
-def _check_revote_has_quota(pack: Pack, award_id: str, body: str) -> None:
-    second_ballots = find_award_provision(pack, award_id, f"{body}.second_ballots")
-    quota = find_award_provision(pack, award_id, f"{body}.quota")
+def _check_revote_has_quota(pack: Pack, award_id: str, ballot_table: str) -> None:
+    """Check that second ballots are set only where a quota can cause a tie."""
+    second_ballots = find_award_provision(pack, award_id, f"{ballot_table}.second_ballots")
+    quota = find_award_provision(pack, award_id, f"{ballot_table}.quota")
     if second_ballots and (quota is None or quota.value is None):
-        key = f"award.{award_id}.{body}.second_ballots"
+        key = f"award.{award_id}.{ballot_table}.second_ballots"
         raise Unfounded(
             file=second_ballots.file,
             key=key,
@@ -290,12 +294,12 @@ def _check_revote_has_quota(pack: Pack, award_id: str, body: str) -> None:
         )
 
 
-def _check_secrecy_minimum_applies(pack: Pack, award_id: str, body: str) -> None:
+def _check_secrecy_minimum_applies(pack: Pack, award_id: str, ballot_table: str) -> None:
     """Check that the minimum number of voters for secrecy is set only for a secret vote."""
-    secrecy_minimum = find_award_provision(pack, award_id, f"{body}.secrecy_least")
-    secret = find_award_provision(pack, award_id, f"{body}.secret")
+    secrecy_minimum = find_award_provision(pack, award_id, f"{ballot_table}.secrecy_least")
+    secret = find_award_provision(pack, award_id, f"{ballot_table}.secret")
     if secrecy_minimum and not (secret and secret.value):
-        key = f"award.{award_id}.{body}.secrecy_least"
+        key = f"award.{award_id}.{ballot_table}.secrecy_least"
         raise Unfounded(
             file=secrecy_minimum.file,
             key=key,
@@ -323,13 +327,16 @@ def _check_tiebreak_group_named(pack: Pack) -> None:
 
 
 def _check_no_orphan_provisions(pack: Pack) -> None:
+    """Check that each provision's award, and each condition's ground, is in the pack."""
     award_ids = {award.id for award in pack.awards}
     for path, provision in pack.provisions.items():
-        parts = path.split(".")
-        if parts[0] == "award" and parts[1] not in award_ids:
-            raise DataFileFault(provision.file, f"award.{parts[1]}.name_vi", "is missing", "a text that is not blank")
-        if "condition" in parts:
-            ground_path = ".".join(parts[: parts.index("condition")])
+        path_segments = path.split(".")
+        if path_segments[0] == "award" and path_segments[1] not in award_ids:
+            raise DataFileFault(
+                provision.file, f"award.{path_segments[1]}.name_vi", "is missing", "a text that is not blank"
+            )
+        if "condition" in path_segments:
+            ground_path = ".".join(path_segments[: path_segments.index("condition")])
             if ground_path not in pack.provisions:
                 raise DataFileFault(
                     provision.file, f"{ground_path}.name_vi", "is missing", "a ground with its conditions"

@@ -1,5 +1,6 @@
 """Parses the values of provisions into domain types."""
 
+from collections.abc import Iterable
 from dataclasses import replace
 from decimal import Decimal, InvalidOperation
 from enum import StrEnum
@@ -51,7 +52,7 @@ def parse_award_provision_value(section: Section, key: str) -> object:
     """Parse a provision's value as the type that its key needs. Any other key takes a number, or None if unlimited."""
     match key:
         case "subjects" | "units" | "signed_for_by":
-            return _parse_enum_list(section, "value", _ENUM_LIST_PROVISIONS[key])
+            return parse_enum_list(section, "value", _ENUM_LIST_PROVISIONS[key])
         case "candidates" | "tie" | "form" | "recusal":
             return parse_enum(section, "value", _ENUM_PROVISIONS[key])
         case "decided_by":
@@ -98,11 +99,11 @@ def parse_award_name(section: Section, _: str) -> str:
 
 
 def parse_route(section: Section, name: str) -> Route:
-    kind, within = ROUTES[name]
-    stations = _parse_enum_list(section, "stations", Station)
-    has_its_own = not within and section.has_key("dossier")
-    dossier = section.get_texts("dossier") if has_its_own else ()
-    return Route(kind=kind, stations=stations, citation=read_citation(section), dossier=dossier, within=within)
+    kind, is_within_unit = ROUTES[name]
+    stations = parse_enum_list(section, "stations", Station)
+    has_own_dossier = not is_within_unit and section.has_key("dossier")
+    dossier = section.get_texts("dossier") if has_own_dossier else ()
+    return Route(kind=kind, stations=stations, citation=read_citation(section), dossier=dossier, within=is_within_unit)
 
 
 def parse_eligibility_condition(section: Section, condition_id: str) -> Condition:
@@ -119,7 +120,7 @@ def parse_eligibility_condition(section: Section, condition_id: str) -> Conditio
         at_least=parse_ratio(section, "at_least") if section.has_key("at_least") else None,
         evidence=section.get_optional_texts("evidence"),
         held=tuple(map(_parse_required_prior_award, section.get_optional_tables("held"))),
-        kinds=_parse_enum_list(section, "kinds", CommendationKind) if section.has_key("kinds") else (),
+        kinds=parse_enum_list(section, "kinds", CommendationKind) if section.has_key("kinds") else (),
         name_vi=section.get_text("name_vi", ""),
         name_en=section.get_text("name_en", ""),
         formerly=section.get_optional_texts("formerly"),
@@ -132,8 +133,8 @@ def parse_award_ground(section: Section, ground_id: str) -> Ground:
         name_vi=section.get_text("name_vi"),
         name_en=section.get_text("name_en"),
         citation=read_citation(section),
-        kinds=_parse_enum_list(section, "kinds", CommendationKind),
-        subjects=_parse_enum_list(section, "subjects", SubjectKind),
+        kinds=parse_enum_list(section, "kinds", CommendationKind),
+        subjects=parse_enum_list(section, "subjects", SubjectKind),
         evidence=section.get_optional_texts("evidence"),
     )
 
@@ -154,10 +155,10 @@ def _parse_required_prior_award(section: Section) -> Holding:
     return Holding(section.get_text("award"), **counts, besides=section.get_optional_texts("besides"))
 
 
-def parse_prize(section: Section, subject: str) -> Prize:
+def parse_prize(section: Section, subject_kind: str) -> Prize:
     """Parse a fixed sum ``vnd``, or a multiple of the base wage, written as a string to avoid float rounding."""
     if section.has_key("vnd") and not section.has_key("multiple"):
-        return Prize(SubjectKind(subject), Decimal(0), read_citation(section), vnd=section.get_positive_int("vnd"))
+        return Prize(SubjectKind(subject_kind), Decimal(0), read_citation(section), vnd=section.get_positive_int("vnd"))
 
     multiple = _parse_wage_multiple(section, "multiple", section.get_text("multiple"))
     class_multiples = tuple(
@@ -167,7 +168,7 @@ def parse_prize(section: Section, subject: str) -> Prize:
         section.raise_invalid_key("by_class", f"has {len(class_multiples)}", "one for each of three classes")
     order = section.get_text("order", "")
     return Prize(
-        subject=SubjectKind(subject),
+        subject=SubjectKind(subject_kind),
         multiple=multiple,
         citation=read_citation(section),
         by_class=class_multiples,
@@ -217,8 +218,9 @@ def parse_choice(section: Section, name: str, allowed: tuple[str, ...]) -> str:
     return value
 
 
-def parse_enum(section: Section, name: str, enum_type: type[TermT]) -> TermT:
-    return enum_type(parse_choice(section, name, tuple(member.value for member in enum_type)))
+def parse_enum(section: Section, name: str, options: Iterable[TermT]) -> TermT:
+    options_by_value = {option.value: option for option in options}
+    return options_by_value[parse_choice(section, name, tuple(options_by_value))]
 
 
 def parse_ratio(section: Section, name: str, *, allow_more_than: bool = False) -> Ratio:
@@ -237,12 +239,13 @@ def parse_ratio(section: Section, name: str, *, allow_more_than: bool = False) -
     return ratio
 
 
-def _parse_enum_list(section: Section, name: str, enum_type: type[TermT]) -> tuple[TermT, ...]:
-    allowed_values = ", ".join(member.value for member in enum_type)
+def parse_enum_list(section: Section, name: str, options: Iterable[TermT]) -> tuple[TermT, ...]:
+    options_by_value = {option.value: option for option in options}
+    allowed_values = ", ".join(options_by_value)
     texts = section.get_texts(name)
     for text in texts:
-        if text not in set(enum_type):
+        if text not in options_by_value:
             section.raise_invalid_key(name, f"has {text!r}", allowed_values)
     if not texts:
         section.raise_invalid_key(name, "is empty", f"one or more of {allowed_values}")
-    return tuple(enum_type(text) for text in texts)
+    return tuple(options_by_value[text] for text in texts)

@@ -58,13 +58,13 @@ def _parse_shared_rows(
     code: str, rows: Sequence[Section], numberings: Sequence[Section | None]
 ) -> tuple[TableLine, ...]:
     """Parse the rows that have a number in the table ``code``, or no numbers at all."""
-    lines = []
+    table_rows = []
     for row, numbering in zip(rows, numberings, strict=True):
         if numbering is None:
-            lines.append(_parse_report_row_or_column(row, number=""))
+            table_rows.append(_parse_report_row_or_column(row, number=""))
         elif numbering.has_key(code):
-            lines.append(_parse_report_row_or_column(row, numbering.get_text(code)))
-    return tuple(lines)
+            table_rows.append(_parse_report_row_or_column(row, numbering.get_text(code)))
+    return tuple(table_rows)
 
 
 def _parse_report_row_or_column(section: Section, number: str) -> TableLine:

@@ -24,7 +24,8 @@ from suyton.domain.record.claim_facts import combine_answers_with_and
 from suyton.domain.record.eligibility import judge_eligibility
 from suyton.domain.record.fact_acts import FactStanding, RecordedFact, Subject
 from suyton.domain.record.record import NAMESAKE, Answer, Claim, Finding, Honour, SubjectRecord, Verdict
-from suyton.domain.rules.award_rules import CommendationKind, GeneralRuleId, Measure, Unproven
+from suyton.domain.rules.award_rules import CommendationKind, GeneralRuleId, Measure
+from suyton.domain.rules.policies import Unproven
 from suyton.domain.rules.rulebook import Rulebook
 
 PASSED_STAGES = RESERVING_STAGES | {NominationStage.NOT_RECOMMENDED, NominationStage.NOT_GRANTED}

@@ -28,7 +28,7 @@ from suyton.domain.round.score_table import (
     SheetLine,
 )
 from suyton.domain.round.state import BlocRound, with_unit_scores
-from suyton.domain.rules.award_rules import EqualScores
+from suyton.domain.rules.policies import EqualScores
 from suyton.domain.rules.rulebook import Rulebook
 
 NO_SCORE = "–"

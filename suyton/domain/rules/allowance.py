@@ -186,8 +186,8 @@ class Allowance(AllowanceTerms):
 
         Return it unchanged if the later terms apply to a different set of cases.
         """
-        own_terms = self.format_terms()
-        if any(own_terms.get(name) != later.get(name) for name in {*own_terms, *later} - _TERMS_OF_A_RAISE):
+        current_terms = self.format_terms()
+        if any(current_terms.get(name) != later.get(name) for name in {*current_terms, *later} - _TERMS_OF_A_RAISE):
             return self
 
         consequences = self.if_exceeded, IfExceeded(later.get("if_exceeded", self.if_exceeded))
@@ -202,10 +202,10 @@ class Allowance(AllowanceTerms):
         """Return the number of awards allowed; ``base`` is the total that a share refers to."""
         if self.number is not None:
             return self.number
-        exact = (parse_share(self.share) or Fraction(0)) * base
+        exact_size = (parse_share(self.share) or Fraction(0)) * base
         if self.rounding is Rounding.UP:
-            return ceil(exact)
-        return floor(exact + Fraction(1, 2) if self.rounding is Rounding.NEAREST else exact)
+            return ceil(exact_size)
+        return floor(exact_size + Fraction(1, 2) if self.rounding is Rounding.NEAREST else exact_size)
 
 
 def parse_joined_terms(text: str) -> dict[str, str]:
@@ -233,15 +233,16 @@ _SCOPE_BY_BASE = {
 
 def check_allowance(allowance: Allowance) -> None:
     """Raise AllowanceInvalid, naming the first term that is missing or contradicts another."""
-    base = allowance.share_of
+    share_base = allowance.share_of
     scope = allowance.per
     unit_filter_count = sum(map(bool, (allowance.unit_ids, allowance.unit_kind, allowance.other_units)))
     validity_by_term = {
         "name": re.fullmatch(r"[a-z0-9][a-z0-9_-]{0,79}", allowance.id) is not None,
         "number": (allowance.number is None) == bool(allowance.share) and (allowance.number or 0) >= 0,
         "share": not allowance.share or parse_share(allowance.share) is not None,
-        "share_of": bool(base) == bool(allowance.share) and (base is None or _SCOPE_BY_BASE.get(base, scope) is scope),
-        "of_award": (base is ShareBase.AWARD_NOMINEES) == (allowance.of_award not in {"", allowance.award_id}),
+        "share_of": bool(share_base) == bool(allowance.share)
+        and (share_base is None or _SCOPE_BY_BASE.get(share_base, scope) is scope),
+        "of_award": (share_base is ShareBase.AWARD_NOMINEES) == (allowance.of_award not in {"", allowance.award_id}),
         "unit_ids": unit_filter_count <= (1 if scope is AllowanceScope.UNIT else 0),
         "bloc_ids": not allowance.bloc_ids or scope is AllowanceScope.BLOC,
         "counted_from": scope is not AllowanceScope.SITTING or allowance.milestone is Milestone.RECOMMENDATION,
@@ -253,12 +254,12 @@ def check_allowance(allowance: Allowance) -> None:
 
 def select_allowances_for_bloc(allowances: Collection[Allowance], bloc_id: str) -> tuple[Allowance, ...]:
     """Drop the allowances for other blocs, and the general ones per bloc if this bloc has its own."""
-    is_named = any(bloc_id in allowance.bloc_ids for allowance in allowances)
+    has_own_allowance = any(bloc_id in allowance.bloc_ids for allowance in allowances)
     return tuple(
         allowance
         for allowance in allowances
         if allowance.per is not AllowanceScope.BLOC
-        or (bloc_id in allowance.bloc_ids if is_named else not allowance.bloc_ids)
+        or (bloc_id in allowance.bloc_ids if has_own_allowance else not allowance.bloc_ids)
     )
 
 

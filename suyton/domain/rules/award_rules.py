@@ -355,67 +355,6 @@ class Recusal(StrEnum):
     """The unit does not vote on it, and is left out of that candidate's electorate."""
 
 
-class Silence(StrEnum):
-    """The consequence when an agency does not answer by its deadline."""
-
-    ESCALATE = "escalate"
-    """Silence is not consent: the escalation role is notified and must act."""
-    CONSENT = "consent"
-
-
-class RulesBy(StrEnum):
-    """Which date selects the rule pack for a yearly award proposed outside a bloc."""
-
-    YEAR = "year"
-    """Use the rules in force when the year is over."""
-    RECEIPT = "receipt"
-    """Use the rules in force when the dossier is received; an earlier dossier stays under the older pack."""
-
-
-class EqualScores(StrEnum):
-    """How units of a bloc with equal totals are placed, where the bloc scores by its table."""
-
-    SHARED = "shared"
-    """They share their place."""
-    BONUS = "bonus"
-    """The unit with more bonus points, up to the cap, comes first."""
-    GROUP = "group"
-    """The one with more points in the group of criteria that the pack names comes first."""
-
-
-class YearPlan(StrEnum):
-    """Whether a bloc must begin its year with a plan, under which its units register."""
-
-    FREE = "free"
-    """The bloc may begin with the scores, without a plan."""
-    NEEDED = "needed"
-
-
-class Unproven(StrEnum):
-    """The treatment, at appraisal, of a claim that the record neither proves nor disproves."""
-
-    NOTE = "note"
-    """The claim passes, and the audit log records the open questions."""
-    REFUSE = "refuse"
-    """The claim cannot pass until the open questions are answered."""
-
-
-class StandIns(StrEnum):
-    """Whether a member may send somebody in their place, by a written appointment."""
-
-    REFUSED = "refused"
-    ALLOWED = "allowed"
-
-
-class Unreturned(StrEnum):
-    """How a written opinion counts that was requested but never returned."""
-
-    AGAINST = "against"
-    """It does not count in favour, and its member stays in the electorate."""
-    LEFT_OUT = "left_out"
-    """Its member is left out of the electorate. A province may choose this, unless a decree counts all members."""
-
-
 class VoteBy(StrEnum):
     """How a sitting votes on its list."""
 
@@ -423,15 +362,6 @@ class VoteBy(StrEnum):
     """One paper names every item."""
     ITEM_BY_ITEM = "item_by_item"
     """Each item has a ballot of its own, opened in turn."""
-
-
-class VotingForms(StrEnum):
-    """Whether a rule pack fixes how a council votes: on one paper or item by item."""
-
-    CHOSEN = "chosen"
-    """The office chooses when it calls the sitting."""
-    ONE_PAPER = "one_paper"
-    ITEM_BY_ITEM = "item_by_item"
 
 
 _STATION_ORDER = {

@@ -23,10 +23,10 @@ class Origin(StrEnum):
 
 @dataclass(frozen=True)
 class Stated:
-    """One provision. ``code`` names a sentence under ``provision``, ``facts`` fill it.
+    """One provision, for display. ``code`` names a message under ``provision``, and ``facts`` are its parameters.
 
-    ``phrase`` is quoted word for word from the instrument. ``its_own`` is false where the pack
-    takes the provision over from its base.
+    ``phrase`` is quoted word for word from the instrument. ``its_own`` is false where the pack takes the provision
+    over from its base.
     """
 
     path: str

@@ -34,7 +34,10 @@ class CaseRules:
         return [cls(rulebook, award_id) for award_id in dict.fromkeys(award_ids)]
 
     def map_sitting_rules(self) -> AppliedRules:
-        """Map the voting rules on which cases must agree to share a sitting. Some apply only within one award."""
+        """Map the voting rules on which cases must agree to share a sitting.
+
+        A key is the rule's name, the award's id and the kind of nominee; "" means that the rule holds across them.
+        """
         written_rule = self.award.council_ballot
         ballot_rule = replace(
             written_rule,
@@ -42,16 +45,20 @@ class CaseRules:
             quorum=written_rule.quorum.to_lowest_terms(),
         )
         field_names = (rule_field.name for rule_field in fields(ballot_rule) if rule_field.name != "citation")
-        policies = ("voting_form", "stand_ins", "unreturned_opinions")
+        policy_names = ("voting_form", "stand_ins", "unreturned_opinions")
         # An award that needs all members must not change the count of an older case, which leaves silent ones out.
-        needs_all = self.award.counts_all_members
+        counts_all_members = self.award.counts_all_members
         return {
-            **{(name, "", ""): getattr(self.rulebook, name) for name in policies},
-            **({} if needs_all is False else {("counts_all_members", "", ""): needs_all}),
+            **{(name, "", ""): getattr(self.rulebook, name) for name in policy_names},
+            **({} if counts_all_members is False else {("counts_all_members", "", ""): counts_all_members}),
             **{(name, self.award_id, ""): getattr(ballot_rule, name) for name in field_names},
         }
 
     def map_decision_rules(self) -> AppliedRules:
+        """Map the rules on which cases must agree to share a decision.
+
+        A key is the rule's name, the award's id and the kind of nominee; "" means that the rule holds across them.
+        """
         award = self.award
         prize_terms = [
             (prize.multiple, prize.by_class, prize.vnd) for prize in award.prizes if prize.subject is self.subject_kind
@@ -77,8 +84,10 @@ class SharedRules:
             fixed_value, fixing_edition_id = self._fixed_rules.get(key, (value, edition_id))
             if fixed_value != value:
                 rule, award_id, _ = key
-                packs = ", ".join(sorted({fixing_edition_id, edition_id}))
-                return MixedRules(rule=rule, packs=packs, award=award_id, variant="of_award" if award_id else "general")
+                edition_ids = ", ".join(sorted({fixing_edition_id, edition_id}))
+                return MixedRules(
+                    rule=rule, packs=edition_ids, award=award_id, variant="of_award" if award_id else "general"
+                )
         self._fixed_rules = {key: (value, edition_id) for key, value in rules.items()} | self._fixed_rules
         return None
 

@@ -110,7 +110,7 @@ class OwnRules:
     """One edition of a province's own rules and days."""
 
     edition: int = 0
-    """Incremented with every change; 0 if the province has never set anything."""
+    """The revision: a counter that grows with every change, and is 0 if the province has never set anything."""
     rules: tuple[OwnRule, ...] = ()
     """In the order in which they were first set, since a later rule may depend on an earlier one."""
     days: tuple[OwnDay, ...] = ()
@@ -119,7 +119,7 @@ class OwnRules:
     def with_override(self, override: OwnRule | OwnDay) -> "OwnRules":
         """Return the next edition with this rule or day set; raise RuleAlreadySet if nothing changes."""
         if isinstance(override, OwnDay):
-            days = tuple(sorted(_add_or_replace_override(self.days, override), key=lambda own: own.day))
+            days = tuple(sorted(_add_or_replace_override(self.days, override), key=lambda own_day: own_day.day))
             return replace(self, edition=self.edition + 1, days=days)
         return replace(self, edition=self.edition + 1, rules=_add_or_replace_override(self.rules, override))
 

@@ -12,8 +12,6 @@ from enum import StrEnum
 from suyton.domain.authority import Role
 from suyton.domain.errors import AwardOnlyForBlocUnits, AwardRetired, AwardUnknown, ListFact, RouteUnknown
 from suyton.domain.rules.allowance import Allowance, AllowanceScope, IfExceeded, Milestone, select_allowances_for_bloc
-
-# These types are defined in award_rules.py and re-exported here.
 from suyton.domain.rules.award_rules import (
     MERIT_ROUTE,
     AwardCategory,
@@ -22,7 +20,6 @@ from suyton.domain.rules.award_rules import (
     CommendationKind,
     Condition,
     CutOff,
-    EqualScores,
     GeneralRule,
     GeneralRuleId,
     Ground,
@@ -33,17 +30,12 @@ from suyton.domain.rules.award_rules import (
     Ratio,
     Recusal,
     Route,
-    Silence,
-    StandIns,
     Station,
     SubjectKind,
     TieRule,
     UnitKind,
-    Unproven,
-    Unreturned,
-    VotingForms,
-    YearPlan,
 )
+from suyton.domain.rules.policies import EqualScores, Silence, StandIns, Unproven, Unreturned, VotingForms, YearPlan
 
 
 @dataclass(frozen=True)
@@ -189,14 +181,17 @@ class AwardRule:
         return (*self.allowances, *quotas)
 
     def build_bloc_ballot_rule(self, bloc_id: str, members: int) -> BallotRule:
-        """Return a bloc's ballot rule, with its quota lowered to the smallest allowance that it may not exceed."""
-        limits = (
+        """Return a bloc's ballot rule, with its quota lowered to the smallest allowance that it may not exceed.
+
+        ``members`` is the number of the bloc's units.
+        """
+        binding_allowances = (
             allowance
             for allowance in self._list_bloc_allowances(bloc_id)
             if allowance.is_quota_at(Milestone.ENDORSEMENT)
         )
         return self.bloc_ballot.limit_quota(
-            min((allowance.compute_size(members) for allowance in limits), default=None)
+            min((allowance.compute_size(members) for allowance in binding_allowances), default=None)
         )
 
     def count_leading_places(self, bloc_id: str, members: int) -> int:
@@ -288,11 +283,11 @@ class AwardRule:
         condition_sets = [ground.conditions for ground in self.grounds if CommendationKind.MERIT in ground.kinds] or [
             ()
         ]
-        is_condition = all(
+        every_ground_needs_leader = all(
             any(condition.measure is Measure.LEADS_BLOC for condition in (*self.requirements, *conditions))
             for conditions in condition_sets
         )
-        return self.begins_in_bloc and (is_condition or self.candidates is CandidateRule.TOP_SCORER)
+        return self.begins_in_bloc and (every_ground_needs_leader or self.candidates is CandidateRule.TOP_SCORER)
 
     @property
     def is_decided_by_unit(self) -> bool:
@@ -315,10 +310,10 @@ class AwardRule:
 
     def asks_for_initiatives(self, kind: CommendationKind) -> bool:
         """Return whether any condition for this kind of commendation counts initiatives."""
-        grounds = [ground.conditions for ground in self.grounds if kind in ground.kinds]
+        conditions_per_ground = [ground.conditions for ground in self.grounds if kind in ground.kinds]
         return any(
             condition.measure is Measure.INITIATIVE
-            for conditions in (self.requirements, *grounds)
+            for conditions in (self.requirements, *conditions_per_ground)
             for condition in conditions
         )
 
@@ -332,6 +327,7 @@ class Rulebook:
     """The rules for one case: the pack, why it was chosen, and its values."""
 
     pack_id: str
+    """The edition's id: the pack's name, its version, and a suffix for the province's own rules."""
     pack_sha256: str
     chosen_because: str
     awards: tuple[AwardRule, ...]
@@ -415,8 +411,8 @@ class Rulebook:
 
         A ballot has one electorate, so one award that needs all members keeps them in for the others too.
         """
-        needs_all = any(award.counts_all_members for award in self.only(award_ids).awards)
-        return self.unreturned_opinions is Unreturned.LEFT_OUT and not needs_all
+        counts_all_members = any(award.counts_all_members for award in self.only(award_ids).awards)
+        return self.unreturned_opinions is Unreturned.LEFT_OUT and not counts_all_members
 
     def limit(self, name: str) -> Limit | None:
         return self.limits.get(name)

@@ -22,17 +22,17 @@ class CaseEffect:
     splits_decision: str = ""
 
 
-def compare_case_rules(old: CaseRules, newest: Rulebook) -> CaseEffect:
-    if not newest.only([old.award_id]).awards:
+def compare_case_rules(old_rules: CaseRules, newest_rulebook: Rulebook) -> CaseEffect:
+    if not newest_rulebook.only([old_rules.award_id]).awards:
         return CaseEffect(("award",))
 
-    new_rules = CaseRules(newest, old.award_id, old.subject_kind)
+    new_rules = CaseRules(newest_rulebook, old_rules.award_id, old_rules.subject_kind)
     changed_fields = (
-        *_list_changed_fields(old.award, new_rules.award),
-        *_list_changed_fields(old.rulebook.with_dated_rules_of(newest), newest),
+        *_list_changed_fields(old_rules.award, new_rules.award),
+        *_list_changed_fields(old_rules.rulebook.with_dated_rules_of(newest_rulebook), newest_rulebook),
     )
-    _, sitting_refusal = list_sitting_refusals([old, new_rules])
-    _, decision_refusal = list_decision_refusals([old, new_rules])
+    _, sitting_refusal = list_sitting_refusals([old_rules, new_rules])
+    _, decision_refusal = list_decision_refusals([old_rules, new_rules])
     return CaseEffect(
         changed_fields,
         sitting_refusal.facts["rule"] if sitting_refusal else "",
@@ -53,7 +53,7 @@ def map_several_leading_places(round_: BlocRound, rulebook: Rulebook) -> dict[st
         if award.candidates is CandidateRule.TOP_SCORER
         or any(condition.measure is Measure.LEADS_BLOC for condition in _list_conditions(award))
     )
-    return {award.id: places for award in awards if (places := count_leading_places(round_, award)) > 1}
+    return {award.id: rank_count for award in awards if (rank_count := count_leading_places(round_, award)) > 1}
 
 
 def _list_conditions(award: AwardRule) -> list[Condition]:

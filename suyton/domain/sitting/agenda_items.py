@@ -12,7 +12,8 @@ from suyton.domain.ballot.paper_count import find_paper_count
 from suyton.domain.errors import ItemCounted, ItemUnknown, VotingFormFixed
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.procedure import Act, Step, build_case_step
-from suyton.domain.rules.award_rules import VoteBy, VotingForms
+from suyton.domain.rules.award_rules import VoteBy
+from suyton.domain.rules.policies import VotingForms
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.sitting.procedure import SittingAct, SittingStage
 from suyton.domain.sitting.state import Aside, ItemVote, SetAside, Sitting, require_permission

@@ -7,8 +7,8 @@ import pytest
 from suyton.adapters.documents.store import FolderStore
 from suyton.adapters.documents.wiring import build_decision_pdf_adapters
 from suyton.domain.errors import TemplateFailed
-from tests.fixtures.province import load_rule_packs
-from tests.fixtures.service import build_test_settings
+from tests.environments.province import load_rule_packs
+from tests.environments.service import build_test_settings
 from tests.papers.samples import GRANT, SIGNED_AT
 
 

@@ -20,8 +20,8 @@ from suyton.adapters.persistence.database import Database
 from suyton.adapters.temporal.connection import connect
 from suyton.process import find_free_port
 from tests.api.callers import format_days_ahead, sign_in_client
-from tests.fixtures.service import build_test_settings, run_service
-from tests.fixtures.temporal import running_dev_server
+from tests.environments.service import build_test_settings, run_service
+from tests.environments.temporal import running_dev_server
 
 REASON = "Chờ ông Nguyễn Văn An"
 SEARCH_TERM = "Nguyễn"

@@ -13,7 +13,7 @@ import pytest
 from suyton.adapters.monitoring.logs import REPEAT_WARNING_AFTER_SECONDS, configure_logging
 from suyton.process import CannotStart, check_port_free
 from tests.api.callers import format_days_ahead, sign_in_client
-from tests.fixtures.browser import serve_app
+from tests.environments.browser import serve_app
 from tests.support.in_process import build_app
 
 log = logging.getLogger("suyton.test")

@@ -7,7 +7,7 @@ from opentelemetry.trace import SpanContext
 
 from suyton.adapters.monitoring.traces import RedactingExporter
 from tests.adapters.monitoring.conftest import REASON, SEARCH_TERM
-from tests.fixtures.province import PASSWORD, province_file
+from tests.environments.province import PASSWORD, province_file
 
 EXTENSION = "POST /api/v1/rounds/{round_id}/scoring-extension"
 WAY = (

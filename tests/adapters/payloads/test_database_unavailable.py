@@ -10,7 +10,7 @@ from sqlalchemy.exc import OperationalError
 from api.schemas.examples import NOMINATION
 from suyton.adapters.payloads.converter import DATA_CONVERTER
 from suyton.adapters.payloads.rules_by_hash import with_rules_by_hash
-from tests.fixtures.province import load_rule_packs
+from tests.environments.province import load_rule_packs
 from worker import wait_for_database
 from workflows.messages import NominationCase
 

@@ -15,10 +15,10 @@ from suyton.adapters.temporal.connection import connect
 from suyton.domain.authority import Role
 from suyton.domain.features.webhooks.model import Subscribe
 from tests.adapters.persistence import samples
+from tests.environments.province import load_rule_packs
+from tests.environments.service import NO_SERVER
+from tests.environments.temporal import running_dev_server
 from tests.factories.databases import set_up_province
-from tests.fixtures.province import load_rule_packs
-from tests.fixtures.service import NO_SERVER
-from tests.fixtures.temporal import running_dev_server
 from tests.support.waiting import wait_until
 
 

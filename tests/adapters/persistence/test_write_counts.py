@@ -13,7 +13,7 @@ from suyton.domain.round.requests import SubmitSelfScore
 from suyton.ports import Notice
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.samples import NOW, build_officer
-from tests.fixtures.province import load_rule_packs
+from tests.environments.province import load_rule_packs
 from tests.support.statements import capture_statements
 
 SAMPLE_PACK = {name: samples.PACK[name] for name in ("pack_id", "pack_sha256")}

@@ -17,7 +17,7 @@ from suyton.domain.rules.award_rules import CommendationKind, SubjectKind
 from suyton.domain.rules.province_rules import OwnRule, OwnRules
 from tests.adapters.rules.own_awards import CITED, CITIZEN, SOURCE, load_file
 from tests.domain import cases
-from tests.fixtures.province import load_rule_packs
+from tests.environments.province import load_rule_packs
 
 TODAY = date(2026, 12, 1)
 PERSON = SubjectKind.INDIVIDUAL

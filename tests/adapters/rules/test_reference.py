@@ -32,7 +32,7 @@ def test_an_unknown_key_is_refused_with_every_key_that_is_valid_there(tmp_path, 
 def find_table(path):
     table = RULE_FILE
     for name in filter(None, path.split(".")):
-        table = (table.all_keys.get(name.partition("[")[0]) or table.all_keys[ANY_NAME]).holds
+        table = (table.all_keys.get(name.partition("[")[0]) or table.all_keys[ANY_NAME]).content
     return table
 
 

@@ -8,7 +8,7 @@ from suyton.adapters.rules import RulePacks
 from suyton.domain.errors import Unknown
 from suyton.domain.rules.edition import Stated, get_edition, list_edition_differences
 from suyton.wording import LANGUAGES, Wording
-from tests.fixtures.province import load_rule_packs
+from tests.environments.province import load_rule_packs
 
 PACKS = load_rule_packs()
 EDITIONS = PACKS.list_editions()

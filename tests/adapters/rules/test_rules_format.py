@@ -10,19 +10,8 @@ import pytest
 from suyton.adapters.rules import RulePacks
 from suyton.domain.authority import Role
 from suyton.domain.errors import RulesMissing
-from suyton.domain.rules.award_rules import (
-    CommendationKind,
-    EqualScores,
-    PaperForm,
-    Ratio,
-    Recusal,
-    StandIns,
-    Station,
-    TieRule,
-    Unproven,
-    Unreturned,
-    VotingForms,
-)
+from suyton.domain.rules.award_rules import CommendationKind, PaperForm, Ratio, Recusal, Station, TieRule
+from suyton.domain.rules.policies import EqualScores, StandIns, Unproven, Unreturned, VotingForms
 
 FLAG = "provincial_emulation_flag"
 CERTIFICATE = "provincial_certificate_of_merit"

@@ -4,7 +4,7 @@ import re
 
 from suyton.adapters.rules.legal_texts import read_cited_text
 from suyton.adapters.rules.pack import Pack
-from tests.fixtures.province import load_rule_packs
+from tests.environments.province import load_rule_packs
 from tests.support.rows import check_each_row
 
 LAW = "Luật 06/2022/QH15"

@@ -19,8 +19,8 @@ from suyton.domain.request import get_request_name
 from suyton.domain.round.requests.score_sheets import SHEET_REQUESTS
 from tests.adapters.persistence import samples
 from tests.api.callers import API, ApiClient, Json, make_unique_key, read_problem, sign_in_client
+from tests.environments.province import PASSWORD
 from tests.factories.act_samples import list_acts
-from tests.fixtures.province import PASSWORD
 
 ADMIN_CREDENTIALS = {"login": "quan-tri", "password": PASSWORD}
 NEW_PERSON = {"login": "sap-den", "name": "Người Sắp Đến", "office": "chairman/bac-kan", "begins_on": "2026-01-01"}

@@ -13,7 +13,7 @@ import pytest
 from suyton.adapters.persistence.accounts.credentials import Credentials
 from tests.api.accounts.remote_clients import open_client_from
 from tests.api.callers import API, ApiClient, format_days_ahead, make_unique_key, read_problem, sign_in_client
-from tests.fixtures.province import PASSWORD
+from tests.environments.province import PASSWORD
 
 UNIT = {"login": "ban-dan-toc", "password": PASSWORD}
 ASSIGNMENT = {"signer_id": "pho-chu-tich", "valid_from": format_days_ahead(-1)}

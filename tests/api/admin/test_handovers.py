@@ -18,9 +18,9 @@ from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.state import Nomination
 from tests.adapters.persistence import samples
 from tests.api.callers import read_problem, sign_in_client
+from tests.environments.province import load_rule_packs
 from tests.factories.databases import LOG_KEYS
 from tests.factories.registrar import Registrar
-from tests.fixtures.province import load_rule_packs
 from tests.pages.page_reading import open_review
 from tests.pages.signing_in import open_as
 

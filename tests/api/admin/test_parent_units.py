@@ -19,9 +19,9 @@ from suyton.domain.nomination.requests import Withdraw
 from suyton.domain.units.organisation import UnitEnding, UnitHistories, UnitHistory
 from suyton.domain.units.parents import derive_child_unit_roles
 from tests.api.callers import FLAG, MERIT, read_problem, sign_in_client
+from tests.environments.province import load_rule_packs
 from tests.factories.people_office import PeopleOffice
 from tests.factories.registrar import Registrar
-from tests.fixtures.province import load_rule_packs
 
 NOW = datetime(2026, 6, 1, tzinfo=UTC)
 HELD = Appointment(Role.UNIT_OFFICER, "top", datetime(2020, 1, 1, tzinfo=UTC))

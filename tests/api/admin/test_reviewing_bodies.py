@@ -20,7 +20,7 @@ from suyton.domain.calendar import to_local_date
 from suyton.domain.units.organisation import UnitEnding
 from suyton.domain.units.province_settings import is_passkey_required
 from tests.api.callers import read_problem, sign_in_client
-from tests.fixtures.province import PASSWORD
+from tests.environments.province import PASSWORD
 from tests.pages.page_reading import read_page, submit_form
 from tests.pages.signing_in import open_as
 from tests.support.people import LONG_AGO

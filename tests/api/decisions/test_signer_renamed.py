@@ -5,8 +5,8 @@ import pytest
 
 from tests.api.callers import read_problem, sign_in_client
 from tests.api.nominations.stages import advance_nomination, create_nomination_at
-from tests.fixtures.service import run_service
-from tests.fixtures.temporal import running_dev_server
+from tests.environments.service import run_service
+from tests.environments.temporal import running_dev_server
 from tests.pages.files import read_pdf_text
 from tests.pages.signing_in import open_as
 from tests.support.papers.paper_sources import rendered_papers

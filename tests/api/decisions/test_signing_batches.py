@@ -12,7 +12,7 @@ import pytest
 
 from tests.api.callers import ApiClient, Json, make_unique_key, read_problem, sign_in_client
 from tests.api.decisions.drafts import submit_drafts
-from tests.fixtures.service import Service
+from tests.environments.service import Service
 from tests.pages.signing_in import open_as
 from tests.support.papers.plain_papers import SECRET
 

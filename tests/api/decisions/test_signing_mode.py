@@ -19,9 +19,9 @@ from suyton.domain.decision.certificates import seal_holder_id
 from suyton.domain.email_preferences import EmailPreferences
 from tests.api.callers import make_unique_key, read_problem, sign_in_client
 from tests.api.nominations.stages import create_nomination_at
+from tests.environments.service import build_test_settings, run_service
+from tests.environments.temporal import running_dev_server
 from tests.factories.databases import set_up_province
-from tests.fixtures.service import build_test_settings, run_service
-from tests.fixtures.temporal import running_dev_server
 from tests.pages.page_reading import read_page, submit_form
 from tests.pages.signing_in import open_as
 from tests.support.papers.plain_papers import SECRET, bound_to, build_plain_pdf

@@ -18,11 +18,11 @@ from suyton.domain.decision.state import Decision
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import StoreFull
 from tests.api.callers import ApiClient, Json, make_unique_key, read_problem, sign_in_client
+from tests.environments.offices import run_office
+from tests.environments.province import load_rule_packs
+from tests.environments.service import build_test_settings
+from tests.environments.temporal import running_dev_server
 from tests.factories.databases import set_up_province
-from tests.fixtures.offices import run_office
-from tests.fixtures.province import load_rule_packs
-from tests.fixtures.service import build_test_settings
-from tests.fixtures.temporal import running_dev_server
 from tests.support.in_process import open_http_client
 from tests.support.not_run import needs_softhsm
 from tests.support.papers.pki import Authority, write_trust

@@ -5,8 +5,8 @@ import pytest
 
 from tests.api.callers import MERIT, ApiClient, do_with_retries, read_problem, sign_in_client
 from tests.api.decisions.drafts import enter_wage
-from tests.fixtures.service import run_service
-from tests.fixtures.temporal import running_dev_server
+from tests.environments.service import run_service
+from tests.environments.temporal import running_dev_server
 from tests.pages.files import read_pdf_text
 from tests.pages.page_reading import FormRead, PageRead, open_page
 from tests.pages.signing_in import sign_in

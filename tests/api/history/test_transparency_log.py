@@ -17,8 +17,8 @@ from suyton.transparency.tree import ProofFault, hash_leaf
 from suyton.transparency.witness_client import LogKeys, Witness
 from suyton.transparency.witness_server import WitnessState
 from tests.adapters.persistence import samples
+from tests.environments.browser import serve_app
 from tests.factories.databases import LOG_KEYS
-from tests.fixtures.browser import serve_app
 
 LOG = LOG_KEYS.own.public_key
 

@@ -3,7 +3,7 @@
 import httpx
 
 from tests.api.callers import sign_in_client
-from tests.fixtures.service import Service
+from tests.environments.service import Service
 
 UNITS = ("so-khoa-hoc", "bao-hiem")
 """Two units, whose ids are also their officers' logins."""

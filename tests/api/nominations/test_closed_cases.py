@@ -15,10 +15,10 @@ from suyton.adapters.persistence.queries.nomination_filters import NominationFil
 from suyton.domain.nomination.procedure import NominationAct
 from tests.api.callers import FLAG, format_days_ahead, read_problem, sign_in_client
 from tests.api.nominations.stages import advance_nomination, create_nomination_at
+from tests.environments.province import load_rule_packs
+from tests.environments.service import Service
 from tests.factories.databases import LOG_KEYS
 from tests.factories.registrar import Registrar
-from tests.fixtures.province import load_rule_packs
-from tests.fixtures.service import Service
 
 pytestmark = pytest.mark.slow
 

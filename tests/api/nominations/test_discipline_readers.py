@@ -16,7 +16,7 @@ from suyton.adapters.persistence.tables.user_data import DisciplineAccessLogRow
 from suyton.domain.record.record import Discipline, Honour, Rating, RatingLevel
 from tests.api.callers import API, make_unique_key, read_problem, sign_in_client
 from tests.api.nominations.stages import UNIT, advance_nomination, create_nomination_at
-from tests.fixtures.province import get_this_year
+from tests.environments.province import get_this_year
 from tests.pages.signing_in import sign_in
 
 pytestmark = pytest.mark.slow

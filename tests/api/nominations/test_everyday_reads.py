@@ -4,9 +4,9 @@ import pytest
 
 from tests.api.callers import API, read_problem, sign_in_client
 from tests.api.nominations.stages import UNIT, advance_nomination, create_nomination_at
-from tests.fixtures.province import get_this_year
-from tests.fixtures.service import run_service
-from tests.fixtures.temporal import running_dev_server
+from tests.environments.province import get_this_year
+from tests.environments.service import run_service
+from tests.environments.temporal import running_dev_server
 from tests.pages.signing_in import open_as
 
 pytestmark = pytest.mark.slow

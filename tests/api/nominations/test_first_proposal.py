@@ -7,7 +7,7 @@
 import pytest
 
 from tests.api.callers import API, KINDS, MERIT, make_unique_key, read_problem, sign_in_client
-from tests.fixtures.province import PASSWORD, get_this_year
+from tests.environments.province import PASSWORD, get_this_year
 from tests.support.papers.plain_papers import build_plain_pdf
 
 ENGLISH = {"Accept-Language": "en"}

@@ -4,7 +4,7 @@ import pytest
 
 from tests.api.callers import MERIT, read_problem, sign_in_client
 from tests.api.nominations.stages import STANDING_BODY, UNIT, advance_nomination, create_nomination_at
-from tests.fixtures.province import get_this_year
+from tests.environments.province import get_this_year
 from tests.support.papers.paper_office import do_act, send_with_retries
 from tests.support.papers.plain_papers import SECRET
 from tests.support.waiting import wait_until

@@ -3,8 +3,8 @@
 import pytest
 
 from tests.api.nominations.stages import advance_nomination, create_nomination_at
-from tests.fixtures.service import run_service
-from tests.fixtures.temporal import running_dev_server
+from tests.environments.service import run_service
+from tests.environments.temporal import running_dev_server
 
 pytestmark = pytest.mark.slow
 

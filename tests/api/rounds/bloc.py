@@ -5,7 +5,7 @@ from datetime import datetime
 from suyton.domain.calendar import HANOI
 from tests.api.callers import do_with_retries, format_days_ahead
 from tests.api.nominations.stages import BLOC, DEPUTY, LEADER
-from tests.fixtures.province import get_this_year
+from tests.environments.province import get_this_year
 from tests.provinces.province import get_id
 from tests.support.waiting import wait_until
 

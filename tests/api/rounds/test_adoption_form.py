@@ -12,7 +12,7 @@ import pytest
 from tests.api.callers import MERIT
 from tests.api.nominations.stages import BLOC, BLOC_UNITS, DEPUTY, LEADER, UNIT
 from tests.api.rounds.bloc import LEADERS, Bloc
-from tests.fixtures.province import get_this_year
+from tests.environments.province import get_this_year
 from tests.pages.page_reading import open_page, read_page
 from tests.pages.signing_in import open_as
 from tests.support.waiting import wait_until

@@ -12,7 +12,7 @@ from suyton.domain.round.notices import RoundNotices
 from tests.api.callers import FLAG, MERIT, format_days_ahead
 from tests.api.nominations.stages import BLOC, DEPUTY, LEADER, STANDING_BODY, UNIT
 from tests.api.rounds.bloc import LEADERS, Bloc, format_today
-from tests.fixtures.province import get_this_year
+from tests.environments.province import get_this_year
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import open_as
 from tests.provinces.province import get_id

@@ -9,8 +9,8 @@ import pytest
 
 from suyton.domain.units.organisation import BlocYear
 from tests.api.callers import format_days_ahead, read_problem, sign_in_client
-from tests.fixtures.service import run_service
-from tests.fixtures.temporal import running_dev_server
+from tests.environments.service import run_service
+from tests.environments.temporal import running_dev_server
 from tests.pages.page_reading import open_page, read_page
 from tests.pages.signing_in import open_as, sign_in
 

@@ -12,7 +12,7 @@ from openpyxl import load_workbook
 
 from suyton.domain.units.organisation import BlocYear
 from tests.api.callers import ApiClient, Json, format_days_ahead, make_unique_key, read_problem, sign_in_client
-from tests.fixtures.service import Service
+from tests.environments.service import Service
 from tests.pages.files import save_to_bytes
 from tests.support.papers.plain_papers import build_plain_pdf
 

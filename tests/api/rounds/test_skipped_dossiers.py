@@ -6,8 +6,8 @@ import pytest
 
 from tests.api.callers import MERIT, format_days_ahead, sign_in_client
 from tests.api.nominations.stages import BLOC_UNITS, DEPUTY, LEADER, STANDING_BODY, create_nomination_at
-from tests.fixtures.service import run_service
-from tests.fixtures.temporal import running_dev_server
+from tests.environments.service import run_service
+from tests.environments.temporal import running_dev_server
 
 pytestmark = pytest.mark.slow
 

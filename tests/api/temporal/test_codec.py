@@ -23,9 +23,9 @@ from suyton.domain.sitting.state import Opinion
 from tests.api.callers import Json, read_problem, sign_in_client
 from tests.domain.cases import NOW
 from tests.domain.sitting_cases import SECRETARY
+from tests.environments.province import PASSWORD
+from tests.environments.service import NO_SERVER, build_application, build_test_settings
 from tests.factories.databases import set_up_province
-from tests.fixtures.province import PASSWORD
-from tests.fixtures.service import NO_SERVER, build_application, build_test_settings
 from tests.support.in_process import open_http_client
 
 UI = "http://temporal.test"

@@ -7,7 +7,7 @@ from temporalio.service import RPCError, RPCStatusCode
 
 from api.schemas.examples import NOMINATION
 from api.services.temporal.workflow_starts import RECHECK_SECONDS, StartOptionsBuilder
-from tests.fixtures.province import load_rule_packs
+from tests.environments.province import load_rule_packs
 from workflows.base.search_attributes import ALL
 from workflows.messages import NominationCase
 

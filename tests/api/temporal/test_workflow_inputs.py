@@ -5,8 +5,8 @@ from suyton.adapters.rules.archived_rulebooks import ArchivedRulebooks
 from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.rules.award_rules import Station
 from suyton.domain.sitting.withdrawals import take_withdrawn_item_off_agenda
+from tests.environments.province import load_rule_packs
 from tests.factories.people_office import PeopleOffice
-from tests.fixtures.province import load_rule_packs
 
 
 def test_a_sitting_whose_only_item_was_withdrawn_keeps_its_rules(sqlite_database):

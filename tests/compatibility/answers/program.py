@@ -8,7 +8,7 @@ from hashlib import sha256
 
 import httpx
 
-from tests.fixtures.province import PASSWORD
+from tests.environments.province import PASSWORD
 from tests.support.servers.embedded import START, serve_at_fixed_date
 
 WAIT_SECONDS = 90

@@ -34,8 +34,8 @@ from tests.compatibility.answers.steps import (
     upload_dossier,
     vote,
 )
+from tests.environments.province import PASSWORD
 from tests.factories.blanks import FLAG, MERIT
-from tests.fixtures.province import PASSWORD
 
 
 def whole_route(program):

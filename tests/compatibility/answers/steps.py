@@ -2,8 +2,8 @@
 
 from datetime import datetime, timedelta
 
+from tests.environments.province import PASSWORD
 from tests.factories.blanks import MERIT
-from tests.fixtures.province import PASSWORD
 
 YEAR = 2026
 DUE = "2199-12-31T17:00+07:00"

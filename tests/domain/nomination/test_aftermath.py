@@ -17,7 +17,7 @@ from suyton.domain.nomination.time_limits import artefact_exchange_deadline, com
 from suyton.domain.procedure import Step
 from suyton.domain.rules.award_rules import Limit
 from tests.domain.cases import SOURCE, apply_request, build_act, build_actor, build_nomination, build_rulebook
-from tests.fixtures.province import load_rule_packs
+from tests.environments.province import load_rule_packs
 
 UNIT = build_actor(Role.UNIT_OFFICER)
 OFFICE = build_actor(Role.STANDING_OFFICER)

@@ -20,7 +20,8 @@ from suyton.domain.nomination.appraisal import (
 from suyton.domain.nomination.incidents import Outcome, RefusalGround
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.record.record import Answer, Honour, Initiative, Rating, RatingLevel, SubjectRecord
-from suyton.domain.rules.award_rules import CommendationKind, Measure, Unproven
+from suyton.domain.rules.award_rules import CommendationKind, Measure
+from suyton.domain.rules.policies import Unproven
 from suyton.domain.rules.rulebook import Rulebook
 from tests.domain import cases
 from tests.domain.cases import NOW

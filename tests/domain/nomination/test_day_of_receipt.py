@@ -11,8 +11,8 @@ from suyton.domain.nomination.receipt_date import Beginning, read_original_rules
 from suyton.domain.nomination.requests import CloseHold, OpenHold, SetDayOfReceipt
 from suyton.domain.rules.award_rules import CommendationKind, CutOff, SubjectKind
 from tests.domain.cases import DAY, NOW, apply_request, build_actor, build_nomination, build_rulebook
+from tests.environments.province import load_rule_packs
 from tests.factories.blanks import MERIT, pack_of
-from tests.fixtures.province import load_rule_packs
 
 
 def test_a_dossier_is_in_time_on_its_last_day_and_late_on_the_next():

@@ -37,7 +37,7 @@ from suyton.domain.rules.award_rules import (
 from suyton.wording import LANGUAGES, Wording
 from tests.domain.cases import DAY, NOW, UNIT, build_award_rule, build_nomination, build_rulebook
 from tests.domain.nomination.strategies import routes
-from tests.fixtures.province import load_rule_packs
+from tests.environments.province import load_rule_packs
 
 S = NominationStage
 HERE = StationStatus.HERE

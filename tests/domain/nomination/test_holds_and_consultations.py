@@ -17,7 +17,8 @@ from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.state import Clock, Nomination
 from suyton.domain.nomination.tasks import list_open_tasks
 from suyton.domain.nomination.time_limits import pause_clock, resume_clock
-from suyton.domain.rules.award_rules import CommendationKind, CutOff, Silence
+from suyton.domain.rules.award_rules import CommendationKind, CutOff
+from suyton.domain.rules.policies import Silence
 from suyton.domain.rules.rulebook import Rulebook
 from tests.domain.cases import (
     AGENCY,

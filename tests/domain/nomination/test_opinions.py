@@ -13,7 +13,7 @@ from suyton.domain.nomination.list_acts import ListAct, record_agency_silence
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.signalled_acts import record_act_from_other_case
 from suyton.domain.nomination.tasks import list_open_tasks
-from suyton.domain.rules.award_rules import Silence
+from suyton.domain.rules.policies import Silence
 from tests.domain.cases import (
     NOW,
     apply_request,

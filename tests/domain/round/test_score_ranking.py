@@ -21,7 +21,7 @@ from suyton.domain.round.score_table import (
     sort_by_adopted_score,
 )
 from suyton.domain.round.state import may_unit_be_candidate
-from suyton.domain.rules.award_rules import EqualScores
+from suyton.domain.rules.policies import EqualScores
 from suyton.domain.rules.rulebook import Rulebook
 from tests.domain.cases import FLAG, build_round, build_rulebook
 from tests.domain.score_tables import SCORE_TABLE, build_complete_sheet, total_of

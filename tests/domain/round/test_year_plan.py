@@ -10,7 +10,8 @@ from suyton.domain.errors import AwardUnknown, NotAuthorised, PlanNeeded
 from suyton.domain.round.requests import LaunchYear, OpenRound, Register, ReviewYear
 from suyton.domain.round.state import BlocRound
 from suyton.domain.round.tasks import list_open_tasks
-from suyton.domain.rules.award_rules import Citation, Limit, YearPlan
+from suyton.domain.rules.award_rules import Citation, Limit
+from suyton.domain.rules.policies import YearPlan
 from tests.domain.cases import MERIT, OTHER_UNIT, UNIT, UNITS, apply_request, build_actor, build_round, build_rulebook
 
 FEBRUARY, AUGUST = (datetime(2023, month, 6, 2, tzinfo=UTC) for month in (2, 8))

@@ -11,7 +11,8 @@ import pytest
 from suyton.domain import errors
 from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.ballot.ballot import Choice, Turnout, Voter
-from suyton.domain.rules.award_rules import Unreturned, VoteBy
+from suyton.domain.rules.award_rules import VoteBy
+from suyton.domain.rules.policies import Unreturned
 from suyton.domain.sitting import agenda_items, vote_entitlement
 from suyton.domain.sitting.ballot import build_item_ballot
 from suyton.domain.sitting.change_notices import announce_sitting

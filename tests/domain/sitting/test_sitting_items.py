@@ -12,7 +12,8 @@ from suyton.domain import errors
 from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.ballot.ballot import AwardBallotRule, LineResult, Tally, TallyLine
 from suyton.domain.nomination.incidents import HoldCause
-from suyton.domain.rules.award_rules import VoteBy, VotingForms
+from suyton.domain.rules.award_rules import VoteBy
+from suyton.domain.rules.policies import VotingForms
 from suyton.domain.sitting import agenda_items
 from suyton.domain.sitting.agenda_items import merge_item_tallies
 from suyton.domain.sitting.procedure import SittingStage

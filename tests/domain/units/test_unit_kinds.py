@@ -6,7 +6,7 @@ from suyton.domain.errors import AwardForOthers
 from suyton.domain.rules.award_rules import UnitKind
 from suyton.domain.units.kinds import check_award_open_to_unit, guess_unit_kind
 from suyton.domain.units.organisation import UnitHistory
-from tests.fixtures.province import load_rule_packs, province_file
+from tests.environments.province import load_rule_packs, province_file
 
 COMMUNES = load_rule_packs().select_rulebook_for_year(2027).award("exemplary_commune")
 

@@ -2,8 +2,8 @@
 
 import pytest
 
-from tests.fixtures.service import run_service
-from tests.fixtures.temporal import running_dev_server
+from tests.environments.service import run_service
+from tests.environments.temporal import running_dev_server
 from tests.pages.browser_user import BrowserUser, open_browser_as
 from tests.pages.decisions.proposing import AWARD, propose
 from tests.support.not_run import needs_chromium

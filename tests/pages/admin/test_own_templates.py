@@ -15,8 +15,8 @@ from temporalio.client import Client
 from api.app import create_app
 from suyton.adapters.documents.store import FolderStore
 from suyton.settings import Settings
+from tests.environments.province import load_rule_packs
 from tests.factories.registrar import Registrar
-from tests.fixtures.province import load_rule_packs
 from tests.pages.page_reading import read_page
 from tests.pages.signing_in import sign_in
 from tests.support.in_process import open_http_client

@@ -10,9 +10,9 @@ from sqlalchemy import text
 
 from suyton.adapters.persistence.database import Database
 from suyton.domain.authority import Role
+from tests.environments.browser import open_window, serve_app
+from tests.environments.province import PASSWORD
 from tests.factories.databases import set_up_province
-from tests.fixtures.browser import open_window, serve_app
-from tests.fixtures.province import PASSWORD
 from tests.pages.signing_in import send_password
 from tests.support.in_process import build_app
 from tests.support.not_run import needs_chromium

@@ -12,7 +12,7 @@ import pytest
 
 from suyton.domain.authority import Appointment, Role
 from suyton.domain.calendar import HANOI
-from tests.fixtures.province import PASSWORD
+from tests.environments.province import PASSWORD
 from tests.pages.admin.new_person import NEW_PERSON
 from tests.pages.page_reading import open_page, read_page
 from tests.pages.signing_in import open_as, sign_in

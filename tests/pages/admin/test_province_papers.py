@@ -9,8 +9,8 @@ import httpx
 import pytest
 
 from suyton.domain.documents import DraftPaper
+from tests.environments.browser import serve_app
 from tests.factories.registrar import Registrar
-from tests.fixtures.browser import serve_app
 from tests.pages.browser_user import open_browser_as
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import sign_in

@@ -5,7 +5,7 @@ The tests start from the cases of tests/seed-data.md.
 
 import pytest
 
-from tests.fixtures.province import load_rule_packs
+from tests.environments.province import load_rule_packs
 from tests.pages.page_checks import check_page_is_whole
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import sign_in

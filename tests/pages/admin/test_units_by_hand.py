@@ -11,8 +11,8 @@ from pathlib import Path
 import pytest
 
 from suyton.domain.calendar import HANOI
+from tests.environments.browser import serve_app
 from tests.factories.registrar import Registrar
-from tests.fixtures.browser import serve_app
 from tests.pages.browser_user import open_browser_as
 from tests.support.in_process import build_app
 from tests.support.not_run import needs_chromium

@@ -5,7 +5,7 @@ The tests start from the cases of tests/seed-data.md, where the nomination of `s
 
 import pytest
 
-from tests.fixtures.browser import open_window
+from tests.environments.browser import open_window
 from tests.pages.signing_in import sign_in_browser
 from tests.support.not_run import needs_chromium
 

@@ -8,7 +8,7 @@ from contextlib import asynccontextmanager
 
 import pytest
 
-from tests.fixtures.browser import open_window, serve_app
+from tests.environments.browser import open_window, serve_app
 from tests.pages.recorded_acts import with_recorded_acts
 from tests.pages.signing_in import sign_in_browser
 from tests.support.not_run import needs_chromium

@@ -13,8 +13,8 @@ from fastapi import FastAPI
 from playwright.async_api import Browser, Page, expect
 
 from suyton.domain.nomination.procedure import NominationAct
+from tests.environments.browser import open_window, serve_app
 from tests.factories.populated import ROUND_WITH_TABLE, UNIT_WITH_CHECKED_SHEET
-from tests.fixtures.browser import open_window, serve_app
 from tests.pages.page_reading import read_page, submit_form
 from tests.pages.signing_in import open_as, sign_in, sign_in_browser
 from tests.support.in_process import build_app

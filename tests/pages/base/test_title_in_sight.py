@@ -11,8 +11,8 @@ import pytest
 from api.web.templating import build_task_url
 from suyton.wording import Wording
 from tests.architecture.source import ROOT
+from tests.environments.browser import open_window
 from tests.factories.blanks import MERIT
-from tests.fixtures.browser import open_window
 from tests.pages.signing_in import sign_in_browser
 from tests.support.not_run import needs_chromium
 

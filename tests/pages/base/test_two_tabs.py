@@ -7,7 +7,7 @@ import pytest
 from playwright.async_api import Browser, Page
 
 from suyton.adapters.persistence.database import Database
-from tests.fixtures.browser import open_window, serve_app
+from tests.environments.browser import open_window, serve_app
 from tests.pages.signing_in import sign_in_browser
 from tests.support.not_run import needs_chromium
 from tests.support.open_ballot import OpenBallotApp, start_open_ballot

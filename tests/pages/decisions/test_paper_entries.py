@@ -10,8 +10,8 @@ from sqlalchemy import update
 
 from suyton.adapters.persistence.tables.cases import DecisionRow
 from tests.api.callers import API, MERIT, read_problem, sign_in_client
-from tests.fixtures.service import run_service
-from tests.fixtures.temporal import running_dev_server
+from tests.environments.service import run_service
+from tests.environments.temporal import running_dev_server
 from tests.pages.files import read_pdf_text
 from tests.pages.page_reading import open_page, read_page, submit_form
 from tests.pages.signing_in import open_as

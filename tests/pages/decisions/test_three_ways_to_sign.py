@@ -31,9 +31,9 @@ from tests.api.callers import (
     read_problem,
     sign_in_client,
 )
-from tests.fixtures.province import get_this_year
-from tests.fixtures.service import run_service
-from tests.fixtures.temporal import running_dev_server
+from tests.environments.province import get_this_year
+from tests.environments.service import run_service
+from tests.environments.temporal import running_dev_server
 from tests.pages.page_reading import read_page
 from tests.support.not_run import needs_itext, needs_poppler
 from tests.support.papers.itext import OwnBox

@@ -6,7 +6,7 @@ The tests start from the cases of tests/seed-data.md.
 import pytest
 
 from tests.adapters.documents.pdf_text import extract_text_with_pypdf, strip_whitespace
-from tests.fixtures.browser import open_window
+from tests.environments.browser import open_window
 from tests.pages.signing_in import sign_in_browser
 from tests.support.not_run import needs_chromium
 

@@ -21,9 +21,9 @@ from suyton.demo.province import DEMO_PROVINCE_FILES
 from suyton.domain.authority import Role
 from suyton.domain.task import Task
 from tests.architecture.source import PRODUCT, list_sources
+from tests.environments.province import PASSWORD
 from tests.factories.blanks import MERIT
 from tests.factories.populated import AWARDED
-from tests.fixtures.province import PASSWORD
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import open_as, sign_in
 

@@ -10,8 +10,8 @@ import pytest
 
 from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
+from tests.environments.browser import open_window
 from tests.factories.blanks import MERIT
-from tests.fixtures.browser import open_window
 from tests.pages.signing_in import open_as, sign_in, sign_in_browser
 from tests.support.not_run import needs_chromium
 

@@ -14,8 +14,8 @@ from api.web.swagger import EXAMPLE_PAPERS, ROUTE_SECTIONS, TOKEN_PATH
 from suyton.wording import Wording
 from tests.api.callers import API, sign_in_client
 from tests.architecture.source import ROOT
-from tests.fixtures.browser import open_window
-from tests.fixtures.province import PASSWORD
+from tests.environments.browser import open_window
+from tests.environments.province import PASSWORD
 from tests.support.not_run import needs_chromium
 
 pytestmark = pytest.mark.slow

@@ -6,8 +6,8 @@ import pytest
 from suyton.wording import Wording
 from tests.api.callers import read_problem, sign_in_client
 from tests.api.nominations.stages import DEPUTY, STANDING_BODY, UNIT, advance_nomination, create_nomination_at
-from tests.fixtures.service import run_service
-from tests.fixtures.temporal import running_dev_server
+from tests.environments.service import run_service
+from tests.environments.temporal import running_dev_server
 from tests.pages.page_reading import open_page, open_review, submit_form, submit_through_review
 from tests.pages.signing_in import open_as
 from tests.support.papers.paper_office import send_with_retries

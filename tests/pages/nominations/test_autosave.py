@@ -11,8 +11,8 @@ import pytest
 from playwright.async_api import Browser, Page, Route, expect
 
 from suyton.domain.nomination.requests import ReturnForSupplement
+from tests.environments.browser import PATIENCE_MS, open_window
 from tests.factories.blanks import MERIT
-from tests.fixtures.browser import PATIENCE_MS, open_window
 from tests.pages.page_reading import drop_file_fields, open_page, read_page, submit_form
 from tests.pages.signing_in import open_as, sign_in, sign_in_browser
 from tests.support.not_run import needs_chromium

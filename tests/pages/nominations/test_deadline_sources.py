@@ -6,7 +6,7 @@ The tests start from the cases of tests/seed-data.md, where the nomination of `s
 
 import pytest
 
-from tests.fixtures.province import load_rule_packs
+from tests.environments.province import load_rule_packs
 from tests.pages.nominations.case_pages import read_html_as
 from tests.pages.signing_in import sign_in
 

@@ -21,9 +21,9 @@ from api.services.returning_nominees import MoveWarnings
 from suyton.domain.calendar import HANOI
 from suyton.domain.nomination.procedure import NominationAct
 from tests.api.callers import MERIT, read_problem, sign_in_client
+from tests.environments.browser import PATIENCE_MS, open_window
+from tests.environments.province import get_this_year
 from tests.factories.registrar import PAPER
-from tests.fixtures.browser import PATIENCE_MS, open_window
-from tests.fixtures.province import get_this_year
 from tests.pages.page_reading import drop_file_fields, open_page, read_page
 from tests.pages.signing_in import open_as, sign_in, sign_in_browser
 from tests.support.not_run import needs_chromium

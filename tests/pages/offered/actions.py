@@ -13,7 +13,7 @@ from urllib.parse import urljoin
 import httpx
 
 from suyton.domain.calendar import HANOI
-from tests.fixtures.form_routes import match_route
+from tests.environments.form_routes import match_route
 from tests.pages.offered.answers import ANSWERS, KEEP, NOT_STORED, Answer
 from tests.pages.page_reading import Control, FormRead, PageRead, open_page, read_page
 from tests.support.papers.plain_papers import SECRET, build_plain_pdf

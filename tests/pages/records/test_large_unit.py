@@ -17,7 +17,7 @@ from suyton.domain.record.fact_acts import FactStanding, RecordedFact
 from suyton.domain.record.record import Honour
 from suyton.domain.rules.award_rules import SubjectKind
 from tests.api.callers import API, read_problem, sign_in_client
-from tests.fixtures.province import get_this_year
+from tests.environments.province import get_this_year
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import sign_in
 

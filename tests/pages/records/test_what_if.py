@@ -11,8 +11,8 @@ import pytest
 from suyton.domain.record.record import Answer
 from suyton.wording import Language, Wording
 from tests.api.callers import Json, sign_in_client
+from tests.environments.province import load_rule_packs
 from tests.factories.blanks import MERIT
-from tests.fixtures.province import load_rule_packs
 from tests.pages.page_checks import check_page_is_whole
 from tests.pages.page_reading import read_page
 from tests.pages.signing_in import sign_in

@@ -9,13 +9,13 @@ import pytest
 from fastapi import FastAPI
 from playwright.async_api import Browser, Page, expect
 
+from tests.environments.browser import open_window, serve_app
 from tests.factories.populated import (
     ROUND_WITH_TABLE,
     UNIT_WITH_CHECKED_SHEET,
     UNIT_WITH_FILLED_SHEET,
     UNIT_WITHOUT_SHEET,
 )
-from tests.fixtures.browser import open_window, serve_app
 from tests.pages.signing_in import sign_in_browser
 from tests.support.not_run import needs_chromium
 

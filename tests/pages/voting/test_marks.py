@@ -3,7 +3,7 @@
 import pytest
 from playwright.async_api import expect
 
-from tests.fixtures.browser import open_window, serve_app
+from tests.environments.browser import open_window, serve_app
 from tests.pages.signing_in import sign_in_browser
 from tests.support.not_run import needs_chromium
 from tests.support.open_ballot import start_open_ballot

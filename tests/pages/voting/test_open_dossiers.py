@@ -13,10 +13,10 @@ from suyton.domain.round.ballot import list_returned_dossiers_missing_vote
 from suyton.domain.round.notices import RoundNotices
 from suyton.domain.round.requests import OpenBallot
 from suyton.wording.wording import Wording
+from tests.environments.province import load_rule_packs
 from tests.factories.blanks import MERIT
 from tests.factories.databases import set_up_province
 from tests.factories.registrar import MINUTES, Registrar
-from tests.fixtures.province import load_rule_packs
 from tests.pages.page_reading import open_review, read_page, submit_form
 from tests.pages.signing_in import open_as, sign_in
 from tests.support.in_process import build_app

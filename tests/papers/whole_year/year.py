@@ -26,8 +26,8 @@ from tests.compatibility.answers.steps import (
     YEAR,
     id_of,
 )
+from tests.environments.province import PASSWORD
 from tests.factories.blanks import MERIT
-from tests.fixtures.province import PASSWORD
 from tests.pages.page_reading import drop_file_fields, read_page
 from tests.papers.whole_year.nominees import MOVEMENT, NOMINEES, SCHOOL, STATE_AWARD, person
 from tests.support.servers.embedded import START

@@ -8,7 +8,7 @@ import pytest
 from suyton.domain.errors import CaseFull, Unrecordable
 from suyton.domain.round.requests import ExtendScoring, SubmitSelfScore
 from suyton.domain.sitting.requests import RecordDiffering
-from tests.fixtures.offices import run_office
+from tests.environments.offices import run_office
 from tests.support.case_driver import FIRST_UNIT
 
 pytestmark = pytest.mark.slow

@@ -9,7 +9,7 @@ from dataclasses import replace
 import pytest
 
 from suyton.adapters.temporal.connection import connect_from_settings
-from tests.fixtures.service import build_test_settings
+from tests.environments.service import build_test_settings
 from tests.support.papers.pki import Authority
 
 pytestmark = pytest.mark.slow

@@ -4,7 +4,7 @@ import pytest
 
 from suyton.domain.errors import AlreadyProposed
 from suyton.domain.nomination.requests import Propose
-from tests.fixtures.offices import run_office
+from tests.environments.offices import run_office
 from tests.support.case_driver import FIRST_UNIT
 from tests.support.office import Office
 from tests.workflows.workers.converters import ENCRYPTING, build_environment_with_converter

@@ -6,7 +6,7 @@ import pytest
 from temporalio import workflow
 
 from suyton.domain.signals import LIST_SIGNALS
-from tests.fixtures.offices import build_office, running_worker, terminate_workflows
+from tests.environments.offices import build_office, running_worker, terminate_workflows
 from workflows.bloc_round import BlocRoundWorkflow
 from workflows.decision import DecisionWorkflow
 from workflows.nomination import NominationWorkflow

@@ -7,7 +7,7 @@ import pytest
 
 from suyton.adapters.persistence.cases.repository import SqlCaseRepository
 from suyton.domain.rules.award_rules import Station
-from tests.fixtures.offices import run_office
+from tests.environments.offices import run_office
 from tests.support.waiting import wait_until
 from worker import WORKFLOW_TASKS
 

@@ -13,8 +13,8 @@ from temporalio.worker import Worker
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.temporal.connection import list_temporal_workers
 from suyton.version import VERSION
-from tests.fixtures.offices import build_office
-from tests.fixtures.temporal import running_dev_server
+from tests.environments.offices import build_office
+from tests.environments.temporal import running_dev_server
 from tests.support.papers.plain_papers import build_plain_paperwork
 from tests.support.waiting import wait_until
 from worker import build_worker

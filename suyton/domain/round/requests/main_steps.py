@@ -25,7 +25,7 @@ from suyton.domain.round.procedure import RoundStage
 from suyton.domain.round.requests.base import Endings, OnCandidates, OnRound
 from suyton.domain.round.score_table import FinalScore
 from suyton.domain.round.state import BlocRound, build_role_scopes
-from suyton.domain.rules.award_rules import YearPlan
+from suyton.domain.rules.policies import YearPlan
 from suyton.domain.rules.rulebook import Rulebook
 
 

@@ -13,7 +13,8 @@ from suyton.domain.endpoint import Endpoint, example_file
 from suyton.domain.nomination.incidents import LISTED_BY_MISTAKE, HoldCause
 from suyton.domain.procedure import Act, Change, Permit, Step, undo_last_act
 from suyton.domain.request import File, LookedUp, Reason, Remark, Text
-from suyton.domain.rules.award_rules import StandIns, Station
+from suyton.domain.rules.award_rules import Station
+from suyton.domain.rules.policies import StandIns
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.sitting import agenda_items
 from suyton.domain.sitting.procedure import SittingAct, SittingStage

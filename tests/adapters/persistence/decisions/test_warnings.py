@@ -20,7 +20,8 @@ from suyton.domain.nomination import appraisal
 from suyton.domain.nomination.incidents import HoldCause, HoldConclusion, RefusalGround
 from suyton.domain.nomination.requests import CloseHold, OpenHold, Refuse, Withdraw
 from suyton.domain.record.record import Discipline, Honour, RecordedHold
-from suyton.domain.rules.award_rules import CommendationKind, Unproven
+from suyton.domain.rules.award_rules import CommendationKind
+from suyton.domain.rules.policies import Unproven
 from tests.adapters.persistence.decisions.findings import FIGHTER, PRAISE, list_final_check_codes, read_unmet_conditions
 from tests.adapters.persistence.wrong_data import Awards
 from tests.factories.blanks import MERIT

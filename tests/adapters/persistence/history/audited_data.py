@@ -12,7 +12,7 @@ from tests.adapters.persistence.decisions.bound_certificates import ADMINISTRATO
 from tests.adapters.persistence.organisation.own_rules import QUORUM, set_by
 from tests.adapters.persistence.records.samples import EXCELLENT
 from tests.adapters.persistence.samples import ASSIGNMENT, CHAIRMAN, NOW, STANDING_OFFICER, build_officer
-from tests.fixtures.province import load_rule_packs
+from tests.environments.province import load_rule_packs
 
 UNIT = "ban-dan-toc"
 BALLOT = samples.unit_ballot()

@@ -34,7 +34,7 @@ from suyton.domain.record.identity import build_name_key
 from suyton.process import CannotStart
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.plain_sql import read_column, run_sql
-from tests.fixtures.database import new_postgres_database
+from tests.environments.database import new_postgres_database
 from tests.support.not_run import needs_postgresql
 
 ONLY_POSTGRESQL = (

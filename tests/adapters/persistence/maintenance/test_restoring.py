@@ -16,7 +16,7 @@ from suyton.cli.backup import Stores, create_backup, verify_newest_backup
 from suyton.cli.restore import RestoreOptions, restore_backup
 from suyton.process import CannotStart
 from tests.adapters.persistence import samples
-from tests.fixtures.database import new_postgres_database
+from tests.environments.database import new_postgres_database
 from tests.support.not_run import needs_postgresql
 
 pytestmark = needs_postgresql

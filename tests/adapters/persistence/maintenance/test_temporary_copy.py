@@ -6,7 +6,7 @@ from sqlalchemy import make_url
 from sqlalchemy.exc import OperationalError
 
 from suyton.adapters.persistence.maintenance import backup
-from tests.fixtures.database import new_postgres_database
+from tests.environments.database import new_postgres_database
 from tests.support.not_run import needs_postgresql
 
 pytestmark = needs_postgresql

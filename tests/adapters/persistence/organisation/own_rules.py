@@ -11,7 +11,7 @@ from suyton.domain.units.province_procedure import ProvinceStage
 from suyton.domain.units.province_settings import ProvinceSettings
 from tests.adapters.persistence.decisions.bound_certificates import ADMINISTRATOR
 from tests.adapters.persistence.samples import NOW
-from tests.fixtures.province import load_rule_packs
+from tests.environments.province import load_rule_packs
 
 PROVINCE = Province(
     id="bac-kan", name="Tỉnh Bắc Kạn", standing_body_id="so-noi-vu", standing_body_name="Sở Nội vụ", council_id="hd"

@@ -16,8 +16,8 @@ from suyton.domain.units.own_rule_requests import TakeBackRule
 from tests.adapters.persistence.decisions.bound_certificates import ADMINISTRATOR
 from tests.adapters.persistence.organisation.own_rules import EXTRA_HOLIDAY, PROVINCE, QUORUM, set_by
 from tests.adapters.persistence.samples import store_nomination
+from tests.environments.province import load_rule_packs
 from tests.factories.blanks import MERIT, pack_of
-from tests.fixtures.province import load_rule_packs
 
 
 def get_quorum(rulebook: Rulebook) -> Ratio:

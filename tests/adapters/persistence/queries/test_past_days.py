@@ -36,7 +36,7 @@ from tests.adapters.persistence.samples import (
     add_to_now,
     build_officer,
 )
-from tests.fixtures.province import load_rule_packs
+from tests.environments.province import load_rule_packs
 
 pytestmark = pytest.mark.slow
 

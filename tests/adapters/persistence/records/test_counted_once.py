@@ -20,9 +20,9 @@ from suyton.domain.record.record import Answer, Honour, Initiative, Rating, Rati
 from suyton.domain.rules.award_rules import CommendationKind, Station
 from suyton.domain.rules.province_rules import AwardAdviser, OwnRules
 from tests.adapters.rules.own_awards import CITIZEN
+from tests.environments.province import load_rule_packs
 from tests.factories.blanks import MERIT
 from tests.factories.people_office import UNIT, PeopleOffice
-from tests.fixtures.province import load_rule_packs
 
 FIGHTER = "provincial_emulation_fighter"
 MOVEMENT = CommendationKind.MOVEMENT

@@ -51,7 +51,7 @@ from tests.adapters.persistence.samples import (
     move,
     store_nomination,
 )
-from tests.fixtures.province import load_rule_packs
+from tests.environments.province import load_rule_packs
 
 CHAIN = f"subject:{UNIT}"
 

@@ -18,7 +18,7 @@ from suyton.adapters.toml_reader import DataFileFault
 from suyton.domain.units.organisation import Unit
 from suyton.ports import PortalUnavailable
 from tests.api.callers import API, KINDS, sign_in_client
-from tests.fixtures.browser import serve_app
+from tests.environments.browser import serve_app
 from tests.support.papers.plain_papers import build_plain_pdf
 from tests.support.servers.small_portal import SmallPortal
 

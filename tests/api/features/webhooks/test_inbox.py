@@ -10,7 +10,7 @@ import pytest
 
 from tests.api.accounts.new_accounts import create_service_account
 from tests.api.callers import API, ApiClient, Json, make_unique_key, read_problem, sign_in_client
-from tests.fixtures.service import Service
+from tests.environments.service import Service
 from tests.pages.signing_in import sign_in
 
 pytestmark = pytest.mark.slow

@@ -11,7 +11,7 @@ import pytest
 from suyton.adapters.persistence.history.log_positions import OrderedEntry
 from suyton.domain.features.webhooks.model import SubscriptionAct
 from tests.api.callers import make_unique_key, read_problem
-from tests.fixtures.province import PASSWORD
+from tests.environments.province import PASSWORD
 
 WANTED = {"name": "Phần mềm văn thư", "address": "https://vanthu.example.vn/suyton"}
 

@@ -8,7 +8,7 @@ import pytest
 from playwright.async_api import expect
 
 from tests.adapters.spreadsheets.file_builders import build_xlsx
-from tests.fixtures.browser import open_window
+from tests.environments.browser import open_window
 from tests.pages.live_service import UNIT, Person
 from tests.pages.signing_in import sign_in_browser
 from tests.support.not_run import needs_chromium

@@ -14,8 +14,8 @@ from suyton.domain.record.record import Fact, Honour, Rating, RatingLevel
 from suyton.domain.rules.award_rules import SubjectKind
 from tests.api.admin.mergers import MERGER
 from tests.api.callers import MERIT, sign_in_client
+from tests.environments.province import get_this_year
 from tests.factories.registrar import Registrar
-from tests.fixtures.province import get_this_year
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import open_as, sign_in
 from tests.support.in_process import build_app, open_http_client

@@ -18,7 +18,7 @@ from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.rules.award_rules import CommendationKind, Occupation, SubjectKind
 from suyton.papers.yearly_table import build_yearly_table_paper
 from tests.adapters.persistence.samples import store_nomination
-from tests.fixtures.province import load_rule_packs
+from tests.environments.province import load_rule_packs
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import sign_in
 from tests.papers.samples import OFFICE_FILE, ON

@@ -26,8 +26,8 @@ from suyton.process import find_free_port
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.organisation.own_rules import EXTRA_HOLIDAY, set_by
 from tests.adapters.rules.own_awards import CITIZEN
+from tests.environments.province import load_rule_packs
 from tests.factories.databases import set_up_province
-from tests.fixtures.province import load_rule_packs
 from tests.support.papers.plain_papers import build_plain_paperwork
 from tests.wording.notice_samples import build_every_notice
 from tests.workflows.features.email.mail import LONG_AGO, PUBLIC, UNIT, Received, opt_in_and_notify

@@ -6,7 +6,7 @@ from io import BytesIO
 from suyton.adapters.features.history_import.store import encode_batches
 from suyton.demo.earlier_years import invent_history
 from suyton.domain.procedure import Act
-from tests.fixtures.province import actor, province_file
+from tests.environments.province import actor, province_file
 
 
 def start_import(database, store, import_id):
