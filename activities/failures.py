@@ -32,8 +32,9 @@ def find_refusal_in_causes(failure: BaseException | None) -> DomainError | None:
     while failure is not None:
         if isinstance(failure, ApplicationError) and failure.type in ALL_ERRORS:
             details = failure.details
-            facts = details[0] if details else {}
-            refusal = ALL_ERRORS[failure.type](**facts)
+            # The details are in the order of `to_application_error`. Earlier releases sent fewer of them.
+            params = details[0] if details else {}
+            refusal = ALL_ERRORS[failure.type](**params)
             refusal.revision = details[1] if len(details) > 1 else None
             refusal.lists = details[2] if len(details) > 2 else {}
             refusal.input_hash = details[3] if len(details) > 3 else ""
@@ -58,16 +59,16 @@ def refusals_as_application_errors(revision: int | None = None, input_hash: str 
         raise to_application_error(error) from error
 
 
-def activity_with_final_refusals(body: Callable[P, R]) -> Callable[P, R]:
+def activity_with_final_refusals(function: Callable[P, R]) -> Callable[P, R]:
     """Define an activity in which a refusal is final and every other error is retried.
 
     `no_thread_cancel_exception` lets a cancelled activity finish its transaction, instead of
     interrupting the database driver and leaving it in an unknown state.
     """
 
-    @wraps(body)
+    @wraps(function)
     def with_refusals(*args: P.args, **kwargs: P.kwargs) -> R:
         with refusals_as_application_errors():
-            return body(*args, **kwargs)
+            return function(*args, **kwargs)
 
-    return activity.defn(name=RELEASED_NAMES.get(body.__name__), no_thread_cancel_exception=True)(with_refusals)
+    return activity.defn(name=RELEASED_NAMES.get(function.__name__), no_thread_cancel_exception=True)(with_refusals)

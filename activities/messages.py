@@ -12,6 +12,7 @@ from suyton.ports import Messages
 class RefusedMessage:
     message: Message
     code: str
+    """The error code of the refusal."""
     reply: Message | None
     at: datetime
 

@@ -73,7 +73,7 @@ class NomineeMatch:
     def use_record(self, record: Subject) -> Candidature:
         candidature = replace(self.as_new, subject_id=record.id, subject_name=record.name)
         if has_other_capitals(self.as_new.subject_name, record.name):
-            candidature = replace(candidature, typed_name=self.as_new.subject_name)
+            candidature = replace(candidature, nominated_name=self.as_new.subject_name)
         if (
             record.kind in NON_UNIT_SUBJECT_KINDS
             or candidature.home_unit_id

@@ -41,4 +41,4 @@ async def test_a_unit_is_proposed_for_a_movement_by_the_movements_name(standing_
     await standing_body.post_act("/movements", LAUNCH)
     (deed,) = sqlite_database.case_queries.list_unit_achievements("ban-dan-toc")
     assert (deed.id, deed.name) == ("chuyen-doi-so-2026-2030", LAUNCH["name"])
-    assert [str(deed.first), str(deed.last)] == [LAUNCH["begins_on"], LAUNCH["ends_on"]]
+    assert [str(deed.first_day), str(deed.last_day)] == [LAUNCH["begins_on"], LAUNCH["ends_on"]]

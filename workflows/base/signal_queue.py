@@ -2,7 +2,6 @@
 
 import asyncio
 from collections.abc import Awaitable, Callable, Iterable, Sequence
-from itertools import takewhile
 
 from temporalio import workflow
 
@@ -36,7 +35,12 @@ class SignalQueue:
 
     def move_to_front(self, nomination_id: str) -> None:
         """Send this nomination's signals next, because somebody waits for them."""
-        self._queue.sort(key=lambda queued: queued[0][0] != nomination_id)
+
+        def is_for_other_nomination(queued_signal: tuple[AddressedAct, SendBatch]) -> bool:
+            (receiver_id, _), _ = queued_signal
+            return receiver_id != nomination_id
+
+        self._queue.sort(key=is_for_other_nomination)
 
     @property
     def is_sending(self) -> bool:
@@ -59,7 +63,10 @@ class SignalQueue:
     def _take_signal_batch(self) -> tuple[SendBatch, list[AddressedAct]]:
         """Take the next batch of signals. All come from one act, so that two acts' signals stay in order."""
         _, send = self._queue[0]
-        same_act = takewhile(lambda queued: queued[1] is send, self._queue[:SIGNALS_AT_ONCE])
-        batch = [act for act, _ in same_act]
+        batch = []
+        for addressed_act, queued_send in self._queue[:SIGNALS_AT_ONCE]:
+            if queued_send is not send:
+                break
+            batch.append(addressed_act)
         del self._queue[: len(batch)]
         return send, batch

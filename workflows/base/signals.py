@@ -29,9 +29,9 @@ async def send_signal(workflow_id: str, signal: Signal[A], argument: A) -> bool:
     """Signal another workflow; return False if it is not running."""
     try:
         await workflow.get_external_workflow_handle(workflow_id).signal(signal, argument)
-    except ApplicationError as failure:
-        details = {"to": workflow_id, "signal": signal.__name__, "why": failure.type}
-        workflow.logger.info("signal.undelivered", extra=details)
+    except ApplicationError as error:
+        log_fields = {"to": workflow_id, "signal": signal.__name__, "why": error.type}
+        workflow.logger.info("signal.undelivered", extra=log_fields)
         return False
     return True
 

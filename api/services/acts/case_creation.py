@@ -143,7 +143,7 @@ def build_initial_nomination(
         staff_number=candidature.staff_number,
         merit=normalize_merit(candidature.merit),
         stated_school_year=candidature.is_school_year,
-        nominated_name=candidature.typed_name,
+        nominated_name=candidature.nominated_name,
     )
 
 

@@ -99,11 +99,11 @@ def load_briefings(
             case_entries,
             summaries[case.id],
             is_over_allowance=is_over_allowance,
-            differing=dissenting_opinions,
-            unmet=findings.get(case.id, ()),
+            differing_opinions=dissenting_opinions,
+            unmet_findings=findings.get(case.id, ()),
             violations=violations[case.id],
             is_prize_reduced=prize_paid_for_other_title > 0,
-            others=(
+            other_unusual_facts=(
                 *list_name_facts(recipient, case),
                 *list_earlier_acts(case, case_entries, source_entries, candidates=tuple(candidates)),
                 *list_nominee_facts(case, decision.signer_name, sitting, units, to_local_date(reader.at)),

@@ -30,7 +30,7 @@ from suyton.domain.ballot.published_count import CAST_TAG
 from suyton.domain.chains import parse_chain
 from suyton.domain.errors import build_acts_lost_error
 from suyton.ports.repositories import RecordedDecision
-from workflows.base.ids import account_id_of_act, act_key_of_update
+from workflows.base.ids import get_account_id_of_act, get_act_key_of_update
 from workflows.messages import MAX_WORKFLOW_TITLE_CHARS
 
 IS_CASE = 'WorkflowType IN ("NominationWorkflow", "BlocRoundWorkflow", "CouncilSessionWorkflow", "DecisionWorkflow")'
@@ -104,7 +104,7 @@ class LossDetector:
             acts_in_temporal = await self._read_confirmed_acts(receipt.chain, run_id=None)
             await run_in_threadpool(self._lost_acts.record, acts_in_temporal)
 
-            author_id = account_id_of_act(receipt.key)
+            author_id = get_account_id_of_act(receipt.key)
             own_act = replace(acts_in_temporal, receipts=(receipt,), authors={receipt.key: author_id}, decision=None)
             await run_in_threadpool(self._lost_acts.record, own_act)
         return lost_receipts
@@ -191,8 +191,8 @@ class LossDetector:
         for event in events:
             update_id = event.workflow_execution_update_accepted_event_attributes.protocol_instance_id
             if update_id:
-                act_key = act_key_of_update(update_id)
-                author_ids_by_key[act_key] = account_id_of_act(act_key)
+                act_key = get_act_key_of_update(update_id)
+                author_ids_by_key[act_key] = get_account_id_of_act(act_key)
 
         title = await self._read_run_summary(events) or chain
         may_be_truncated = len(title) == MAX_WORKFLOW_TITLE_CHARS

@@ -75,11 +75,14 @@ class Ballot:
 
     id: str
     owner: str
+    """The chain of the round or sitting."""
     workflow_id: str
     slate: tuple[Candidate, ...]
+    """The candidates."""
     rules: tuple[AwardBallotRule, ...]
     voter_role: Role
     roll: tuple[Voter, ...]
+    """The voters, who get a ballot paper."""
     electorate: int
     opens_at: datetime
     closes_at: datetime
@@ -110,8 +113,8 @@ def list_ballot_rules_by_award(
     slate: tuple[Candidate, ...], rulebook: Rulebook, pick_rule: Callable[[AwardRule], BallotRule]
 ) -> tuple[AwardBallotRule, ...]:
     """List the ballot rule of each award; ``pick_rule`` picks the bloc's or council's."""
-    awards = dict.fromkeys(candidate.award_id for candidate in slate)
-    return tuple(AwardBallotRule(award, pick_rule(rulebook.award(award))) for award in awards)
+    award_ids = dict.fromkeys(candidate.award_id for candidate in slate)
+    return tuple(AwardBallotRule(award_id, pick_rule(rulebook.award(award_id))) for award_id in award_ids)
 
 
 class BallotStage(StrEnum):
@@ -128,8 +131,11 @@ class Turnout:
 
     ballot_id: str
     cast: int
+    """The number of votes cast."""
     roll: int
+    """The number of voters."""
     awaited: tuple[Voter, ...] = ()
+    """The voters who have not voted yet."""
 
 
 @dataclass(frozen=True)
@@ -142,7 +148,7 @@ class BallotReceipt:
     sequence: int
     hash: str
     paper: str = ""
-    """SHA-256 of the encrypted paper. After the count, the voter finds it in the published list."""
+    """The hash (SHA-256) of the encrypted ballot paper. After the count, the voter finds it in the published list."""
 
 
 def get_voter_for_actor(ballot: Ballot, actor: Actor, at: datetime) -> Voter:
@@ -164,16 +170,23 @@ def get_voter_for_actor(ballot: Ballot, actor: Actor, at: datetime) -> Voter:
     raise errors.NotOnRoll(ballot=ballot.id)
 
 
-def list_absorbed_voters(has_voted: Mapping[str, bool], successors: Mapping[str, str]) -> set[str]:
+def list_absorbed_voters(
+    has_voted_by_unit_id: Mapping[str, bool], successor_ids_by_unit_id: Mapping[str, str]
+) -> set[str]:
     """List the units on a voter list that lose their vote, since units that have merged share a single vote.
 
-    A unit that has already voted keeps the shared vote; otherwise the successor does. ``successors`` maps each
+    A unit that has already voted keeps the shared vote; otherwise the successor does. ``successor_ids_by_unit_id`` maps each
     merged unit to its successor.
     """
-    voters_by_successor: dict[str, str] = {}
-    for unit_id in sorted(has_voted, key=lambda unit_id: (not has_voted[unit_id], unit_id in successors)):
-        voters_by_successor.setdefault(successors.get(unit_id, unit_id), unit_id)
-    return {unit_id for unit_id in has_voted if not has_voted[unit_id]} - {*voters_by_successor.values()}
+    voter_ids_by_successor_id: dict[str, str] = {}
+    for unit_id in sorted(
+        has_voted_by_unit_id,
+        key=lambda unit_id: (not has_voted_by_unit_id[unit_id], unit_id in successor_ids_by_unit_id),
+    ):
+        voter_ids_by_successor_id.setdefault(successor_ids_by_unit_id.get(unit_id, unit_id), unit_id)
+    return {unit_id for unit_id in has_voted_by_unit_id if not has_voted_by_unit_id[unit_id]} - {
+        *voter_ids_by_successor_id.values()
+    }
 
 
 class LineResult(StrEnum):
@@ -194,7 +207,7 @@ class LineResult(StrEnum):
 
 @dataclass(frozen=True)
 class TallyLine:
-    """The arithmetic for one candidate: yes + no + abstain + recused + not cast = electorate."""
+    """One candidate's tally: yes + no + abstain + recused + not cast = electorate."""
 
     nomination_id: str
     unit_name: str
@@ -203,6 +216,7 @@ class TallyLine:
     no: int
     abstain: int
     needed: int
+    """The number of yes votes that reaches the threshold."""
     result: LineResult
     ballot_id: str = ""
     """The second ballot in which these votes were cast; empty for the tally's own ballot."""
@@ -219,14 +233,15 @@ class Tally:
     ballot_id: str
     electorate: int
     cast: int
-    """Papers in the box plus written opinions."""
+    """The number of votes cast: ballot papers in the box plus written opinions."""
     quorum_needed: int
     quorum_met: bool
     lines: tuple[TallyLine, ...]
+    """The tally of each candidate."""
 
     def line(self, nomination_id: str) -> TallyLine:
         """Return a candidate's line. Raise KeyError if they were not on the slate."""
-        return {line.nomination_id: line for line in self.lines}[nomination_id]
+        return {candidate_tally.nomination_id: candidate_tally for candidate_tally in self.lines}[nomination_id]
 
     def get_electorate(self, line: TallyLine) -> int:
         return line.electorate or self.electorate
@@ -234,12 +249,17 @@ class Tally:
     @property
     def counted_lines(self) -> tuple[TallyLine, ...]:
         """The candidates' tally lines; empty if the ballot papers were destroyed unopened for lack of a quorum."""
-        is_opened = self.quorum_met or any(line.yes + line.no + line.abstain for line in self.lines)
+        is_opened = self.quorum_met or any(
+            candidate_tally.yes + candidate_tally.no + candidate_tally.abstain for candidate_tally in self.lines
+        )
         return self.lines if is_opened else ()
 
     def facts(self) -> dict[str, str]:
         """Return the audit facts: each nomination's votes, votes needed and result."""
-        return {line.nomination_id: f"{line.yes}/{line.needed} {line.result}" for line in self.counted_lines}
+        return {
+            candidate_tally.nomination_id: f"{candidate_tally.yes}/{candidate_tally.needed} {candidate_tally.result}"
+            for candidate_tally in self.counted_lines
+        }
 
 
 Ranking = Sequence[Sequence[str]]
@@ -250,74 +270,80 @@ ChoicesByCandidate = Mapping[str, Sequence[Choice]]
 """The votes on each candidate by nomination id, in no meaningful order."""
 
 
-def tally_ballot(ballot: Ballot, papers: Sequence[Choices], ranking: Ranking = ()) -> Tally:
+def tally_ballot(ballot: Ballot, ballot_papers: Sequence[Choices], ranking: Ranking = ()) -> Tally:
     """Count all ballot papers and written opinions of one ballot.
 
     The award's tie rule says how a tie for the last place under a quota is settled: by ``ranking``, by the chair,
     or not at all. If the ranking is tied too, none of the tied candidates wins.
     """
-    return tally_grouped_choices(ballot, len(papers), group_choices_by_candidate(ballot, papers), ranking)
+    return tally_grouped_choices(ballot, len(ballot_papers), group_choices_by_candidate(ballot, ballot_papers), ranking)
 
 
-def group_choices_by_candidate(ballot: Ballot, papers: Sequence[Choices]) -> ChoicesByCandidate:
+def group_choices_by_candidate(ballot: Ballot, ballot_papers: Sequence[Choices]) -> ChoicesByCandidate:
     """Group the papers' choices by candidate; raise KeyError if one omits a candidate with no recusals."""
     choices_by_candidate = {}
     for candidate in ballot.slate:
         nomination_id = candidate.nomination_id
         choices_by_candidate[nomination_id] = [
-            paper[nomination_id] for paper in papers if nomination_id in paper or not ballot.recused(candidate)
+            ballot_paper[nomination_id]
+            for ballot_paper in ballot_papers
+            if nomination_id in ballot_paper or not ballot.recused(candidate)
         ]
     return choices_by_candidate
 
 
 def tally_grouped_choices(
-    ballot: Ballot, paper_count: int, choices_by_candidate: ChoicesByCandidate, ranking: Ranking = ()
+    ballot: Ballot, votes_cast: int, choices_by_candidate: ChoicesByCandidate, ranking: Ranking = ()
 ) -> Tally:
     award_ids = {candidate.award_id for candidate in ballot.slate}
     quorums = (ballot.rule(award_id).quorum for award_id in award_ids)
     quorum_needed = max((quorum.least_of(ballot.electorate) for quorum in quorums), default=0)
-    quorum_met = _count_quorum_participants(ballot, paper_count) >= quorum_needed
+    quorum_met = _count_quorum_participants(ballot, votes_cast) >= quorum_needed
 
-    lines = [
+    candidate_tallies = [
         _tally_candidate(ballot, candidate, choices_by_candidate[candidate.nomination_id], quorum_met)
         for candidate in ballot.slate
     ]
-    lines = apply_award_quotas(lines, ballot.rules, ranking)
+    candidate_tallies = apply_award_quotas(candidate_tallies, ballot.rules, ranking)
     return Tally(
         ballot_id=ballot.id,
         electorate=ballot.electorate,
-        cast=paper_count,
+        cast=votes_cast,
         quorum_needed=quorum_needed,
         quorum_met=quorum_met,
-        lines=tuple(lines),
+        lines=tuple(candidate_tallies),
     )
 
 
-def tally_turnout(ballot: Ballot, voters: Collection[str], opinions: int, authors: Sequence[str]) -> Tally:
+def tally_turnout(
+    ballot: Ballot, voter_ids: Collection[str], opinion_count: int, opinion_author_ids: Sequence[str]
+) -> Tally:
     """Return a tally with only the turnout and the quorum, before any ballot paper is decrypted.
 
-    ``voters`` are those who cast a ballot paper, and ``authors`` are the accounts of the members for whom a written
+    ``voter_ids`` are those who cast a ballot paper, and ``opinion_author_ids`` are the accounts of the members for whom a written
     opinion was given.
 
     Raises:
         TooManyVotes: somebody would be counted twice, or there are more votes than voters.
     """
-    votes_cast = len(voters) + opinions
-    participant_ids = (*voters, *authors)
+    votes_cast = len(voter_ids) + opinion_count
+    participant_ids = (*voter_ids, *opinion_author_ids)
     if votes_cast > ballot.electorate or len(set(participant_ids)) < len(participant_ids):
         raise errors.TooManyVotes(ballot=ballot.id)
     return tally_grouped_choices(ballot, votes_cast, {candidate.nomination_id: () for candidate in ballot.slate})
 
 
 def apply_award_quotas(
-    lines: list[TallyLine], rules: Sequence[AwardBallotRule], ranking: Ranking = ()
+    candidate_tallies: list[TallyLine], rules: Sequence[AwardBallotRule], ranking: Ranking = ()
 ) -> list[TallyLine]:
     for award_rule in rules:
         if award_rule.rule.quota is not None:
             tie_ranking = ranking if award_rule.rule.tie is TieRule.RANKING else ()
             tie_result = get_unsettled_tie_result(award_rule.rule)
-            lines = _apply_quota(lines, award_rule.award_id, award_rule.rule.quota, tie_ranking, tie_result)
-    return lines
+            candidate_tallies = _apply_quota(
+                candidate_tallies, award_rule.award_id, award_rule.rule.quota, tie_ranking, tie_result
+            )
+    return candidate_tallies
 
 
 def get_unsettled_tie_result(rule: BallotRule) -> LineResult:
@@ -327,18 +353,18 @@ def get_unsettled_tie_result(rule: BallotRule) -> LineResult:
     return LineResult.TIE_OPEN if rule.tie is TieRule.CASTING else LineResult.TIE_LOST
 
 
-def _count_quorum_participants(ballot: Ballot, paper_count: int) -> int:
+def _count_quorum_participants(ballot: Ballot, votes_cast: int) -> int:
     """Count the ballot papers or, unless ``quorum_by_votes``, all on a council's voter list.
 
     Source: Decree 98/2023 Art. 30.7.
     """
     if ballot.voter_role is Role.COUNCIL_MEMBER and not ballot.quorum_by_votes:
-        return max(len(ballot.roll), paper_count)
-    return paper_count
+        return max(len(ballot.roll), votes_cast)
+    return votes_cast
 
 
-def _tally_candidate(ballot: Ballot, candidate: Candidate, answers: Sequence[Choice], quorum_met: bool) -> TallyLine:
-    yes_votes = answers.count(Choice.YES)
+def _tally_candidate(ballot: Ballot, candidate: Candidate, choices: Sequence[Choice], quorum_met: bool) -> TallyLine:
+    yes_votes = choices.count(Choice.YES)
     votes_needed = ballot.rule(candidate.award_id).count_votes_needed(ballot.base(candidate))
     if not quorum_met:
         result = LineResult.QUORUM_MISSED
@@ -352,8 +378,8 @@ def _tally_candidate(ballot: Ballot, candidate: Candidate, answers: Sequence[Cho
         unit_name=candidate.unit_name,
         award_id=candidate.award_id,
         yes=yes_votes,
-        no=answers.count(Choice.NO),
-        abstain=answers.count(Choice.ABSTAIN),
+        no=choices.count(Choice.NO),
+        abstain=choices.count(Choice.ABSTAIN),
         needed=votes_needed,
         result=result,
         recused=ballot.recused(candidate),
@@ -361,31 +387,35 @@ def _tally_candidate(ballot: Ballot, candidate: Candidate, answers: Sequence[Cho
 
 
 def _apply_quota(
-    lines: list[TallyLine], award_id: str, quota: int, ranking: Ranking, tie_result: LineResult
+    candidate_tallies: list[TallyLine], award_id: str, quota: int, ranking: Ranking, tie_result: LineResult
 ) -> list[TallyLine]:
     """Pass the top candidates up to the quota; those tied at the cut-off get ``tie_result``, the rest lose."""
     ranks_by_id: dict[str, int] = {}
     for rank, nomination_ids in enumerate(ranking):
         ranks_by_id |= dict.fromkeys(nomination_ids, rank)
 
-    def ranking_sort_key(line: TallyLine) -> tuple[int, int]:
-        return (-line.yes, ranks_by_id.get(line.nomination_id, len(ranks_by_id)))
+    def ranking_sort_key(candidate_tally: TallyLine) -> tuple[int, int]:
+        return (-candidate_tally.yes, ranks_by_id.get(candidate_tally.nomination_id, len(ranks_by_id)))
 
-    passed_lines = [line for line in lines if line.award_id == award_id and line.result is LineResult.CARRIED]
-    if len(passed_lines) <= quota:
-        return lines
+    passed_tallies = [
+        candidate_tally
+        for candidate_tally in candidate_tallies
+        if candidate_tally.award_id == award_id and candidate_tally.result is LineResult.CARRIED
+    ]
+    if len(passed_tallies) <= quota:
+        return candidate_tallies
 
-    passed_lines.sort(key=ranking_sort_key)
-    cut_off_key = ranking_sort_key(passed_lines[quota])  # that of the first candidate without a place
-    is_tie_at_cut_off = quota > 0 and ranking_sort_key(passed_lines[quota - 1]) == cut_off_key
+    passed_tallies.sort(key=ranking_sort_key)
+    cut_off_key = ranking_sort_key(passed_tallies[quota])  # that of the first candidate without a place
+    is_tie_at_cut_off = quota > 0 and ranking_sort_key(passed_tallies[quota - 1]) == cut_off_key
 
-    changed_lines = {}
-    for line in passed_lines:
-        if is_tie_at_cut_off and ranking_sort_key(line) == cut_off_key:
-            changed_lines[line] = replace(line, result=tie_result)
-        elif ranking_sort_key(line) >= cut_off_key:
-            changed_lines[line] = replace(line, result=LineResult.OVER_QUOTA)
-    return [changed_lines.get(line, line) for line in lines]
+    new_tallies_by_old = {}
+    for candidate_tally in passed_tallies:
+        if is_tie_at_cut_off and ranking_sort_key(candidate_tally) == cut_off_key:
+            new_tallies_by_old[candidate_tally] = replace(candidate_tally, result=tie_result)
+        elif ranking_sort_key(candidate_tally) >= cut_off_key:
+            new_tallies_by_old[candidate_tally] = replace(candidate_tally, result=LineResult.OVER_QUOTA)
+    return [new_tallies_by_old.get(candidate_tally, candidate_tally) for candidate_tally in candidate_tallies]
 
 
 @dataclass(frozen=True)
@@ -393,22 +423,23 @@ class Meeting:
     """The place of a vote and its tellers. An empty field is printed as a dotted line."""
 
     place: str = ""
+    """The location."""
     tellers: tuple[str, ...] = ()
     """The counting team: its head, then its secretary, then its members."""
 
 
-def build_meeting_place_and_tellers(place: str, tellers: tuple[str, ...]) -> Meeting | None:
+def build_meeting_place_and_tellers(location: str, tellers: tuple[str, ...]) -> Meeting | None:
     """Build a meeting with trimmed texts and no duplicate names, or None if all is empty."""
-    names = dict.fromkeys(" ".join(name.split()) for name in tellers)
-    meeting = Meeting(" ".join(place.split()), tuple(name for name in names if name))
+    teller_names = dict.fromkeys(" ".join(name.split()) for name in tellers)
+    meeting = Meeting(" ".join(location.split()), tuple(name for name in teller_names if name))
     return meeting if meeting.place or meeting.tellers else None
 
 
 def build_meeting_audit_facts(meeting: Meeting | None) -> dict[str, str]:
     if meeting is None:
         return {}
-    facts = {"place": meeting.place, "tellers": ", ".join(meeting.tellers)}
-    return drop_empty_values(facts)
+    details = {"place": meeting.place, "tellers": ", ".join(meeting.tellers)}
+    return drop_empty_values(details)
 
 
 @dataclass(frozen=True)
@@ -468,12 +499,12 @@ def validate_ballot_paper(
     candidates = [candidate for candidate in slate if candidate.nomination_id not in recused_ids]
     sections = split_paper_by_award(candidates, rules)
 
-    full_paper = dict(choices) | _fill_blank_lines(sections, choices, default_choice)
+    all_choices = dict(choices) | _fill_blank_lines(sections, choices, default_choice)
     for section in sections:
         if section.rule.form is PaperForm.CHOOSE:
-            full_paper |= _fill_unmarked_with_no(section, choices)
-        _check_yes_votes_within_limit(section, full_paper)
-    return {candidate.nomination_id: full_paper[candidate.nomination_id] for candidate in candidates}
+            all_choices |= _fill_unmarked_with_no(section, choices)
+        _check_yes_votes_within_limit(section, all_choices)
+    return {candidate.nomination_id: all_choices[candidate.nomination_id] for candidate in candidates}
 
 
 def _check_names_on_paper(slate: Sequence[Candidate], choices: Choices, recused_ids: Collection[str]) -> None:
@@ -515,12 +546,14 @@ def _check_yes_votes_within_limit(section: BallotPaperSection, choices: Choices)
 
 
 def _fill_unmarked_with_no(section: BallotPaperSection, choices: Choices) -> dict[str, Choice]:
-    marks = {
+    choices_by_id = {
         candidate.nomination_id: choices.get(candidate.nomination_id, Choice.NO) for candidate in section.candidates
     }
     abstained_names = [
-        candidate.unit_name for candidate in section.candidates if marks[candidate.nomination_id] is Choice.ABSTAIN
+        candidate.unit_name
+        for candidate in section.candidates
+        if choices_by_id[candidate.nomination_id] is Choice.ABSTAIN
     ]
     if abstained_names:
         raise errors.NotAMark(names=errors.ListFact(abstained_names))
-    return marks
+    return choices_by_id

@@ -12,6 +12,7 @@ class BoxStatus:
     """The progress of a vote."""
 
     cast: int
+    """The number of votes cast."""
     is_closed: bool
     voters_left: tuple[str, ...]
     """The members who have left the council, for whom the vote does not wait."""
@@ -33,12 +34,17 @@ class BallotCount:
     ballot: Ballot
     opinions: tuple[Mapping[str, Choice], ...] = field(metadata=REVEALS_VOTE)
     ranking: tuple[tuple[str, ...], ...]
+    """The nomination ids from the best score to the worst, equals together. It settles ties in a bloc."""
     key: str
+    """The idempotency key."""
     at: datetime
     authors: tuple[str, ...] = ()
     """The accounts whose seat gave one of the opinions; none of them may have cast a paper."""
     owner: OwnerState | None = None
+    """The revision of the round or sitting. If the database has another, the count is refused."""
 
 
 def leave_out_candidates(ballot: Ballot, nomination_ids: Collection[str]) -> Ballot:
-    return replace(ballot, slate=tuple(line for line in ballot.slate if line.nomination_id not in nomination_ids))
+    return replace(
+        ballot, slate=tuple(candidate for candidate in ballot.slate if candidate.nomination_id not in nomination_ids)
+    )

@@ -61,7 +61,9 @@ class PublishedCount:
 
     ballot: Ballot
     sealed: tuple[str, ...]
+    """The sorted hashes of the encrypted ballot papers."""
     papers: tuple[PublishedBallotPaper, ...]
+    """The decrypted ballot papers, in random order."""
     opinions: tuple[Choices, ...]
     ranking: tuple[tuple[str, ...], ...]
     tally: Tally
@@ -74,7 +76,7 @@ class PublishedCount:
 def build_published_count(
     ballot: Ballot,
     paper_hashes: tuple[str, ...],
-    papers: tuple[PublishedBallotPaper, ...],
+    ballot_papers: tuple[PublishedBallotPaper, ...],
     opinions: tuple[Choices, ...],
     ranking: tuple[tuple[str, ...], ...],
 ) -> PublishedCount:
@@ -83,12 +85,12 @@ def build_published_count(
     A recused voter's paper omits a candidate, which identifies the voter. A secret ballot with a recusal therefore
     publishes each candidate's sorted votes instead of whole papers.
     """
-    votes = [*(paper.choices for paper in papers), *opinions]
-    tally = tally_ballot(ballot, votes, ranking)
+    all_choices = [*(ballot_paper.choices for ballot_paper in ballot_papers), *opinions]
+    tally = tally_ballot(ballot, all_choices, ranking)
 
     # Released checkers read format 1, so the key of format 2 is published only if the result depends on it.
     format_1_ballot = replace(ballot, quorum_by_votes=False)
-    if ballot.quorum_by_votes and tally_ballot(format_1_ballot, votes, ranking) == tally:
+    if ballot.quorum_by_votes and tally_ballot(format_1_ballot, all_choices, ranking) == tally:
         ballot = format_1_ballot
     file_format = 2 if ballot.quorum_by_votes else 1
 
@@ -96,15 +98,15 @@ def build_published_count(
         return PublishedCount(
             ballot=ballot,
             sealed=paper_hashes,
-            papers=papers,
+            papers=ballot_papers,
             opinions=opinions,
             ranking=ranking,
             tally=tally,
             format=file_format,
         )
 
-    choices_by_candidate = group_choices_by_candidate(ballot, [paper.choices for paper in papers])
-    lines = tuple(
+    choices_by_candidate = group_choices_by_candidate(ballot, [ballot_paper.choices for ballot_paper in ballot_papers])
+    candidate_choices = tuple(
         PublishedLine(nomination_id, tuple(sorted(choices))) for nomination_id, choices in choices_by_candidate.items()
     )
     return PublishedCount(
@@ -115,23 +117,27 @@ def build_published_count(
         ranking=ranking,
         tally=tally,
         format=file_format,
-        lines=lines,
+        lines=candidate_choices,
     )
 
 
-def recount_published_votes(published: PublishedCount) -> Tally:
-    ballot = published.ballot
-    opinions = published.opinions
-    if not published.lines:
-        choices = [*(paper.choices for paper in published.papers), *opinions]
-        return tally_ballot(ballot, choices, published.ranking)
+def recount_published_votes(published_count: PublishedCount) -> Tally:
+    ballot = published_count.ballot
+    opinions = published_count.opinions
+    if not published_count.lines:
+        choices = [*(ballot_paper.choices for ballot_paper in published_count.papers), *opinions]
+        return tally_ballot(ballot, choices, published_count.ranking)
 
     opinions_by_candidate = group_choices_by_candidate(ballot, opinions)
     choices_by_candidate = {
-        line.nomination_id: [*line.choices, *opinions_by_candidate[line.nomination_id]] for line in published.lines
+        candidate_choices.nomination_id: [
+            *candidate_choices.choices,
+            *opinions_by_candidate[candidate_choices.nomination_id],
+        ]
+        for candidate_choices in published_count.lines
     }
-    votes_cast = len(published.sealed) + len(opinions)
-    return tally_grouped_choices(ballot, votes_cast, choices_by_candidate, published.ranking)
+    votes_cast = len(published_count.sealed) + len(opinions)
+    return tally_grouped_choices(ballot, votes_cast, choices_by_candidate, published_count.ranking)
 
 
 @dataclass(frozen=True)
@@ -158,7 +164,9 @@ class QuotaSum:
     award_id: str
     quota: int
     passed: int
+    """The number of candidates who reached the threshold."""
     carried: int
+    """The number of candidates who won."""
 
 
 @dataclass(frozen=True)
@@ -174,43 +182,46 @@ class Arithmetic:
 def explain_tally_arithmetic(ballot: Ballot, tally: Tally) -> Arithmetic:
     ballot = replace(ballot, electorate=tally.electorate)  # the count may have left out silent members
     bases_by_id = {candidate.nomination_id: ballot.base(candidate) for candidate in ballot.slate}
-    award_ids = tuple(dict.fromkeys(line.award_id for line in tally.lines))
+    award_ids = tuple(dict.fromkeys(candidate_tally.award_id for candidate_tally in tally.lines))
 
     quorums = [ballot.rule(award_id).quorum for award_id in award_ids]
     strictest_quorum = max(quorums, key=lambda share: share.least_of(tally.electorate), default=None)
-    line_sums = tuple(_explain_line(ballot, line, bases_by_id[line.nomination_id]) for line in tally.lines)
+    threshold_calculations = tuple(
+        _explain_threshold(ballot, candidate_tally, bases_by_id[candidate_tally.nomination_id])
+        for candidate_tally in tally.lines
+    )
 
-    quota_sums = []
+    quota_calculations = []
     for award_id in award_ids:
-        quota_sum = _find_exceeded_quota(ballot, tally, award_id)
-        if quota_sum:
-            quota_sums.append(quota_sum)
+        quota_calculation = _find_exceeded_quota(ballot, tally, award_id)
+        if quota_calculation:
+            quota_calculations.append(quota_calculation)
 
     quorum_share = "" if strictest_quorum is None else str(strictest_quorum)
-    return Arithmetic(quorum_share, line_sums, tuple(quota_sums))
+    return Arithmetic(quorum_share, threshold_calculations, tuple(quota_calculations))
 
 
-def _explain_line(ballot: Ballot, line: TallyLine, base: int) -> LineSum:
+def _explain_threshold(ballot: Ballot, candidate_tally: TallyLine, voter_count: int) -> LineSum:
     return LineSum(
-        nomination_id=line.nomination_id,
-        unit_name=line.unit_name,
-        award_id=line.award_id,
-        share=str(ballot.rule(line.award_id).threshold),
-        base=base,
-        needed=line.needed,
-        yes=line.yes,
-        result=line.result,
-        recused=line.recused,
+        nomination_id=candidate_tally.nomination_id,
+        unit_name=candidate_tally.unit_name,
+        award_id=candidate_tally.award_id,
+        share=str(ballot.rule(candidate_tally.award_id).threshold),
+        base=voter_count,
+        needed=candidate_tally.needed,
+        yes=candidate_tally.yes,
+        result=candidate_tally.result,
+        recused=candidate_tally.recused,
     )
 
 
 def _find_exceeded_quota(ballot: Ballot, tally: Tally, award_id: str) -> QuotaSum | None:
     quota = ballot.rule(award_id).quota
-    lines = [line for line in tally.lines if line.award_id == award_id]
-    passed_count = sum(line.yes >= line.needed for line in lines)
+    award_tallies = [candidate_tally for candidate_tally in tally.lines if candidate_tally.award_id == award_id]
+    passed_count = sum(candidate_tally.yes >= candidate_tally.needed for candidate_tally in award_tallies)
     if quota is None or passed_count <= quota or not tally.quorum_met:
         return None
-    carried_count = sum(line.result is LineResult.CARRIED for line in lines)
+    carried_count = sum(candidate_tally.result is LineResult.CARRIED for candidate_tally in award_tallies)
     return QuotaSum(award_id, quota, passed_count, carried_count)
 
 
@@ -222,14 +233,14 @@ PUBLISHED_FACT = "published"
 
 
 def build_ballot_receipt(vote_entry: SealedEntry) -> BallotReceipt:
-    facts = vote_entry.entry.facts
+    details = vote_entry.entry.facts
     return BallotReceipt(
         ballot_id=vote_entry.entry.chain.removeprefix("ballot:"),
-        voter_id=facts["voter"],
+        voter_id=details["voter"],
         cast_at=vote_entry.entry.at,
         sequence=vote_entry.sequence,
         hash=vote_entry.hash,
-        paper=facts.get(PAPER_FACT, ""),  # older, unencrypted papers have no hash
+        paper=details.get(PAPER_FACT, ""),  # older, unencrypted papers have no hash
     )
 
 
@@ -244,10 +255,10 @@ def list_own_ballot_receipts(entries: Iterable[SealedEntry], actor: Actor, at: d
 def _is_actors_own_vote(vote_entry: SealedEntry, actor: Actor, at: datetime) -> bool:
     if vote_entry.entry.tag != CAST_TAG:
         return False
-    voter = vote_entry.entry.facts["voter"]
+    voter_id = vote_entry.entry.facts["voter"]
     if vote_entry.entry.role == Role.UNIT_OFFICER:
-        return actor.without_inherited_roles().holds(Role.UNIT_OFFICER, voter, at)
-    return voter == actor.account_id
+        return actor.without_inherited_roles().holds(Role.UNIT_OFFICER, voter_id, at)
+    return voter_id == actor.account_id
 
 
 _SHA256_PATTERN = re.compile(r"[0-9a-f]{64}")
@@ -259,13 +270,16 @@ class CountFinding:
 
     code: str
     holds: bool
+    """Whether the check passed."""
     facts: Mapping[str, str] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)
 class RecountedLine:
     published: TallyLine
+    """The candidate's tally as published."""
     counted: TallyLine
+    """The candidate's tally by the recount."""
 
     @property
     def holds(self) -> bool:
@@ -293,34 +307,36 @@ class CountVerification:
         return len(self.discrepancies)
 
 
-def verify_published_count(published: PublishedCount) -> CountVerification:
-    preconditions = tuple(_verify_recount_inputs(published))
+def verify_published_count(published_count: PublishedCount) -> CountVerification:
+    preconditions = tuple(_verify_recount_inputs(published_count))
     if not all(finding.holds for finding in preconditions):
-        return CountVerification((*preconditions, *_verify_papers_against_roll(published)), ())
+        return CountVerification((*preconditions, *_verify_papers_against_roll(published_count)), lines=())
 
-    recount = recount_published_votes(published)
+    recount = recount_published_votes(published_count)
     findings = (
         *preconditions,
-        *_verify_papers_against_roll(published),
-        *_compare_tally_totals(published.tally, recount),
+        *_verify_papers_against_roll(published_count),
+        *_compare_tally_totals(published_count.tally, recount),
     )
 
-    published_lines = {line.nomination_id: line for line in published.tally.lines}
-    lines = tuple(
-        RecountedLine(published_lines[line.nomination_id], line)
-        for line in recount.lines
-        if line.nomination_id in published_lines
+    published_tallies_by_id = {
+        candidate_tally.nomination_id: candidate_tally for candidate_tally in published_count.tally.lines
+    }
+    recounted_candidates = tuple(
+        RecountedLine(published_tallies_by_id[candidate_tally.nomination_id], candidate_tally)
+        for candidate_tally in recount.lines
+        if candidate_tally.nomination_id in published_tallies_by_id
     )
-    return CountVerification(findings, lines)
+    return CountVerification(findings, recounted_candidates)
 
 
-def is_receipt_published(published: PublishedCount, paper_hash: str) -> bool:
-    return paper_hash.strip().lower() in published.sealed
+def is_receipt_published(published_count: PublishedCount, paper_hash: str) -> bool:
+    return paper_hash.strip().lower() in published_count.sealed
 
 
-def _verify_recount_inputs(published: PublishedCount) -> Iterator[CountFinding]:
+def _verify_recount_inputs(published_count: PublishedCount) -> Iterator[CountFinding]:
     """Check the rules, the slate and the papers, without which the votes cannot be counted again."""
-    ballot = published.ballot
+    ballot = published_count.ballot
     ruled_award_ids = {award_rule.award_id for award_rule in ballot.rules if (award_rule.rule.quota or 0) >= 0}
     award_ids_without_rule = sorted({candidate.award_id for candidate in ballot.slate} - ruled_award_ids)
     yield CountFinding("rules", not award_ids_without_rule, {"awards": ", ".join(award_ids_without_rule)})
@@ -330,15 +346,19 @@ def _verify_recount_inputs(published: PublishedCount) -> Iterator[CountFinding]:
     if award_ids_without_rule or repeated_ids:
         return  # without these the papers cannot be validated
 
-    papers = [(_list_paper_recusals(ballot, paper), paper.choices) for paper in published.papers]
-    papers += [(frozenset(), opinion) for opinion in published.opinions]
+    recusals_and_choices = [
+        (_list_paper_recusals(ballot, ballot_paper), ballot_paper.choices) for ballot_paper in published_count.papers
+    ]
+    recusals_and_choices += [(frozenset(), opinion) for opinion in published_count.opinions]
     invalid_position = 0
-    for position, (recused_ids, choices) in enumerate(papers, 1):
+    for position, (recused_ids, choices) in enumerate(recusals_and_choices, 1):
         if not _is_paper_valid(ballot, recused_ids, choices):
             invalid_position = position
             break
-    yield CountFinding("valid", not invalid_position, {"count": str(len(papers)), "faulty": str(invalid_position)})
-    yield CountFinding("cut", _is_split_by_candidate_correct(published))
+    yield CountFinding(
+        "valid", not invalid_position, {"count": str(len(recusals_and_choices)), "faulty": str(invalid_position)}
+    )
+    yield CountFinding("cut", _is_split_by_candidate_correct(published_count))
 
 
 def _list_paper_recusals(ballot: Ballot, paper: PublishedBallotPaper) -> frozenset[str]:
@@ -346,26 +366,29 @@ def _list_paper_recusals(ballot: Ballot, paper: PublishedBallotPaper) -> frozens
     return list_recused_nominations(ballot.slate, ballot.rules, Voter(paper.voter_id, paper.voter_name))
 
 
-def _is_split_by_candidate_correct(published: PublishedCount) -> bool:
+def _is_split_by_candidate_correct(published_count: PublishedCount) -> bool:
     """Return whether votes are published per candidate, not as whole papers, exactly when secrecy requires it."""
-    ballot = published.ballot
+    ballot = published_count.ballot
     reveals_voter = ballot.secret and any(ballot.recused(candidate) for candidate in ballot.slate)
-    is_split_by_candidate = bool(published.lines)
+    is_split_by_candidate = bool(published_count.lines)
     if not is_split_by_candidate:
-        return not (reveals_voter and published.papers)
+        return not (reveals_voter and published_count.papers)
 
     slate_ids = [candidate.nomination_id for candidate in ballot.slate]
-    published_ids = [line.nomination_id for line in published.lines]
-    is_sorted = all(list(line.choices) == sorted(line.choices) for line in published.lines)
-    return reveals_voter and not published.papers and sorted(published_ids) == sorted(slate_ids) and is_sorted
+    published_ids = [candidate_choices.nomination_id for candidate_choices in published_count.lines]
+    is_sorted = all(
+        list(candidate_choices.choices) == sorted(candidate_choices.choices)
+        for candidate_choices in published_count.lines
+    )
+    return reveals_voter and not published_count.papers and sorted(published_ids) == sorted(slate_ids) and is_sorted
 
 
-def _verify_papers_against_roll(published: PublishedCount) -> Iterator[CountFinding]:
+def _verify_papers_against_roll(published_count: PublishedCount) -> Iterator[CountFinding]:
     """Compare the lists of encrypted and decrypted papers with each other and with the roll."""
-    ballot = published.ballot
-    paper_hashes = published.sealed
-    papers = published.papers
-    yield _verify_all_papers_decrypted(published)
+    ballot = published_count.ballot
+    paper_hashes = published_count.sealed
+    ballot_papers = published_count.papers
+    yield _verify_all_papers_decrypted(published_count)
 
     malformed_hashes = [paper_hash for paper_hash in paper_hashes if not _SHA256_PATTERN.fullmatch(paper_hash)]
     yield CountFinding("sums", not malformed_hashes, {"broken": ", ".join(malformed_hashes)})
@@ -374,46 +397,50 @@ def _verify_papers_against_roll(published: PublishedCount) -> Iterator[CountFind
     yield CountFinding("sorted", list(paper_hashes) == sorted(paper_hashes))
 
     repeated_voter_ids = _find_duplicates(voter.id for voter in ballot.roll)
-    papers_cast = max(len(paper_hashes), len(papers))
-    roll_facts = {"cast": str(papers_cast), "roll": str(len(ballot.roll)), "twice": ", ".join(repeated_voter_ids)}
-    yield CountFinding("roll", not repeated_voter_ids and papers_cast <= len(ballot.roll), roll_facts)
+    papers_cast = max(len(paper_hashes), len(ballot_papers))
+    roll_params = {"cast": str(papers_cast), "roll": str(len(ballot.roll)), "twice": ", ".join(repeated_voter_ids)}
+    yield CountFinding("roll", not repeated_voter_ids and papers_cast <= len(ballot.roll), roll_params)
 
-    is_split_by_candidate = bool(published.lines)  # no whole papers are published then
-    answer_count = (len(paper_hashes) if is_split_by_candidate else len(papers)) + len(published.opinions)
-    electorate_facts = {"answered": str(answer_count), "electorate": str(ballot.electorate)}
-    yield CountFinding("electorate", answer_count <= ballot.electorate, electorate_facts)
-    yield CountFinding("names_secret" if ballot.secret else "names_open", _do_paper_names_fit_secrecy(published))
+    is_split_by_candidate = bool(published_count.lines)  # no whole papers are published then
+    answer_count = (len(paper_hashes) if is_split_by_candidate else len(ballot_papers)) + len(published_count.opinions)
+    electorate_params = {"answered": str(answer_count), "electorate": str(ballot.electorate)}
+    yield CountFinding("electorate", answer_count <= ballot.electorate, electorate_params)
+    yield CountFinding("names_secret" if ballot.secret else "names_open", _do_paper_names_fit_secrecy(published_count))
 
 
-def _verify_all_papers_decrypted(published: PublishedCount) -> CountFinding:
+def _verify_all_papers_decrypted(published_count: PublishedCount) -> CountFinding:
     """Check that as many papers were decrypted as cast, allowing for voters recused from a candidate."""
-    ballot = published.ballot
-    encrypted_count = len(published.sealed)
-    if not published.lines:
-        facts = {"sealed": str(encrypted_count), "papers": str(len(published.papers))}
-        return CountFinding("lengths", encrypted_count == len(published.papers), facts)
+    ballot = published_count.ballot
+    encrypted_count = len(published_count.sealed)
+    if not published_count.lines:
+        params = {"sealed": str(encrypted_count), "papers": str(len(published_count.papers))}
+        return CountFinding("lengths", encrypted_count == len(published_count.papers), params)
 
-    recusal_counts = {candidate.nomination_id: ballot.recused(candidate) for candidate in ballot.slate}
+    recusal_counts_by_id = {candidate.nomination_id: ballot.recused(candidate) for candidate in ballot.slate}
     wrong_ids = [
-        line.nomination_id
-        for line in published.lines
-        if not encrypted_count - recusal_counts.get(line.nomination_id, 0) <= len(line.choices) <= encrypted_count
+        candidate_choices.nomination_id
+        for candidate_choices in published_count.lines
+        if not encrypted_count - recusal_counts_by_id.get(candidate_choices.nomination_id, 0)
+        <= len(candidate_choices.choices)
+        <= encrypted_count
     ]
     return CountFinding("line_lengths", not wrong_ids, {"sealed": str(encrypted_count), "wrong": ", ".join(wrong_ids)})
 
 
-def _do_paper_names_fit_secrecy(published: PublishedCount) -> bool:
+def _do_paper_names_fit_secrecy(published_count: PublishedCount) -> bool:
     """Return whether secret papers have no names, and open ones name distinct voters on the roll."""
-    names = [(paper.voter_id, paper.voter_name) for paper in published.papers]
-    if published.ballot.secret:
-        return not any(any(name) for name in names)
-    roll = {(voter.id, voter.name) for voter in published.ballot.roll}
-    return not _find_duplicates(voter_id for voter_id, _ in names) and roll.issuperset(names)
+    voter_ids_and_names = [(paper.voter_id, paper.voter_name) for paper in published_count.papers]
+    if published_count.ballot.secret:
+        return not any(any(id_and_name) for id_and_name in voter_ids_and_names)
+    listed_voters = {(voter.id, voter.name) for voter in published_count.ballot.roll}
+    return not _find_duplicates(voter_id for voter_id, _ in voter_ids_and_names) and listed_voters.issuperset(
+        voter_ids_and_names
+    )
 
 
 def _compare_tally_totals(published_tally: Tally, recount: Tally) -> Iterator[CountFinding]:
-    published_ids = [line.nomination_id for line in published_tally.lines]
-    has_same_candidates = published_ids == [line.nomination_id for line in recount.lines]
+    published_ids = [candidate_tally.nomination_id for candidate_tally in published_tally.lines]
+    has_same_candidates = published_ids == [candidate_tally.nomination_id for candidate_tally in recount.lines]
     yield CountFinding("candidates", has_same_candidates)
 
     figures_by_name = {
@@ -428,13 +455,13 @@ def _compare_tally_totals(published_tally: Tally, recount: Tally) -> Iterator[Co
         for name, (published_value, recounted_value) in figures_by_name.items()
         if published_value != recounted_value
     ]
-    facts = {
+    params = {
         "cast": str(recount.cast),
         "electorate": str(recount.electorate),
         "quorum": str(recount.quorum_needed),
         "wrong": "; ".join(differences),
     }
-    yield CountFinding("totals", not differences, facts)
+    yield CountFinding("totals", not differences, params)
 
 
 def _is_paper_valid(ballot: Ballot, recused_ids: frozenset[str], choices: Choices) -> bool:
@@ -445,7 +472,7 @@ def _is_paper_valid(ballot: Ballot, recused_ids: frozenset[str], choices: Choice
 
 
 def _find_duplicates(names: Iterable[str]) -> list[str]:
-    return sorted(name for name, times in Counter(names).items() if times > 1)
+    return sorted(name for name, occurrence_count in Counter(names).items() if occurrence_count > 1)
 
 
 class Leak(StrEnum):

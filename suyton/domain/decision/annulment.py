@@ -26,14 +26,14 @@ STAGE_AFTER_ISSUE = {
 }
 
 
-def revert_entry_to_draft(issued: Decision, reason: str, at: datetime, rulebook: Rulebook) -> Decision:
+def revert_entry_to_draft(issued_decision: Decision, reason: str, at: datetime, rulebook: Rulebook) -> Decision:
     """Turn a decision entered from paper back into a draft, with a new signing deadline."""
     return replace(
-        with_signer(issued, issued.draft_signer) if issued.draft_signer else issued,
+        with_signer(issued_decision, issued_decision.draft_signer) if issued_decision.draft_signer else issued_decision,
         draft_signer=None,
-        annulled_entries=(*issued.annulled_entries, AnnulledEntry(issued.number, reason, at)),
+        annulled_entries=(*issued_decision.annulled_entries, AnnulledEntry(issued_decision.number, reason, at)),
         annulment_request=None,
-        recipients=tuple(replace(recipient, golden_number=0) for recipient in issued.recipients),
+        recipients=tuple(replace(recipient, golden_number=0) for recipient in issued_decision.recipients),
         due_at=signing_deadline(at, rulebook),
         is_on_paper=False,
         print_version=0,
@@ -50,10 +50,12 @@ def revert_entry_to_draft(issued: Decision, reason: str, at: datetime, rulebook:
     )
 
 
-def check_entry_annullable(issued: Decision, nominations: Iterable[Nomination], changes: Iterable[Decision]) -> None:
+def check_entry_annullable(
+    issued_decision: Decision, nominations: Iterable[Nomination], later_decisions: Iterable[Decision]
+) -> None:
     """Check that a decision entered from paper can be annulled, because no later act depends on it.
 
-    ``changes`` are the corrections and cancellations of ``issued`` or, if ``issued`` is itself one, of its grant.
+    ``later_decisions`` are the corrections and cancellations of ``issued_decision`` or, if ``issued_decision`` is itself one, of its grant.
 
     Raises:
         ChangedSinceEntry: a later decision, or a draft of one, concerns one of its recipients.
@@ -61,23 +63,20 @@ def check_entry_annullable(issued: Decision, nominations: Iterable[Nomination], 
         NominationBuiltOnEntry: a complaint is open, a recovery has begun, or the dossier is
             destroyed.
     """
-    recipient_ids = {recipient.nomination_id for recipient in issued.current_recipients}
-    for change in changes:
-        is_dropped = change.stage in ENDED_EARLY_STAGES
-        is_later = change.issued_at is None or change.issued_at > issued.stage_since
-        if (
-            is_later
-            and not is_dropped
-            and recipient_ids & {recipient.nomination_id for recipient in change.current_recipients}
-        ):
-            raise errors.ChangedSinceEntry(title=change.number or change.title)
+    recipient_ids = {recipient.nomination_id for recipient in issued_decision.current_recipients}
+    for later_decision in later_decisions:
+        is_dropped = later_decision.stage in ENDED_EARLY_STAGES
+        is_later = later_decision.issued_at is None or later_decision.issued_at > issued_decision.stage_since
+        changed_ids = {recipient.nomination_id for recipient in later_decision.current_recipients}
+        if is_later and not is_dropped and recipient_ids & changed_ids:
+            raise errors.ChangedSinceEntry(title=later_decision.number or later_decision.title)
 
-    original_decision_id = issued.refers_to or issued.id
+    original_decision_id = issued_decision.refers_to or issued_decision.id
     for nomination in nominations:
-        check_all_at_stage([nomination], STAGE_AFTER_ISSUE[issued.kind])
+        check_all_at_stage([nomination], STAGE_AFTER_ISSUE[issued_decision.kind])
         if nomination.decision_id != original_decision_id:  # a later decision has decided the nomination
             raise errors.ChangedSinceEntry(title=nomination.decision_number)
-        recovery = nomination.recovery if issued.kind is DecisionKind.CANCEL else None
+        recovery = nomination.recovery if issued_decision.kind is DecisionKind.CANCEL else None
         has_recovered = recovery and (recovery.artefact_returned or recovery.money_returned_vnd)
         if has_recovered or nomination.open_complaint or nomination.destroyed_at:
             raise errors.NominationBuiltOnEntry(nomination=nomination.id)

@@ -65,7 +65,7 @@ class IrregularityKind(StrEnum):
     COUNCIL_VOTE_ON_PAPER = "council_vote_on_paper"
 
 
-_RANKS = {kind: rank for rank, kind in enumerate(IrregularityKind)}
+_GRAVITY_RANKS_BY_KIND = {kind: rank for rank, kind in enumerate(IrregularityKind)}
 
 
 @dataclass(frozen=True)
@@ -88,6 +88,7 @@ class UnusualFact:
     violation: Violation | None = None
     """What `suyton verify` reports."""
     unclear: PassWithUnprovenConditions | None = None
+    """The conditions that the appraisal passed without proof."""
     spelling: SpellingCorrection | None = None
     name_change: NameChange | None = None
 
@@ -100,6 +101,7 @@ class RecipientBriefing:
     votes: tuple[VoteResult, ...] = ()
     """Those of the case's summary."""
     unusual: tuple[UnusualFact, ...] = ()
+    """The unusual facts, the gravest first."""
     needs_vote: bool = True
     results: str = ""
     """The achievement in the unit's own words."""
@@ -111,7 +113,7 @@ class VoteRange:
 
     lowest: VoteResult
     highest: VoteResult
-    recipients: int
+    recipient_count: int
 
 
 @dataclass(frozen=True)
@@ -123,17 +125,19 @@ class Briefing:
         """The recipients by their gravest unusual fact, and otherwise in the decision's order."""
 
         def rank_gravest_fact(recipient: RecipientBriefing) -> int:
-            return _RANKS[recipient.unusual[0].kind] if recipient.unusual else len(_RANKS)
+            return (
+                _GRAVITY_RANKS_BY_KIND[recipient.unusual[0].kind] if recipient.unusual else len(_GRAVITY_RANKS_BY_KIND)
+            )
 
         return sorted(self.recipients, key=rank_gravest_fact)
 
     @property
     def unusual_counts(self) -> dict[IrregularityKind, int]:
         """The number of recipients with each kind of unusual fact; kinds that do not occur are left out."""
-        counts = Counter[IrregularityKind]()
+        counts_by_kind = Counter[IrregularityKind]()
         for recipient in self.recipients:
-            counts.update({fact.kind for fact in recipient.unusual})
-        return {kind: counts[kind] for kind in IrregularityKind if counts[kind]}
+            counts_by_kind.update({fact.kind for fact in recipient.unusual})
+        return {kind: counts_by_kind[kind] for kind in IrregularityKind if counts_by_kind[kind]}
 
     @property
     def has_findings(self) -> bool:
@@ -155,8 +159,8 @@ class Briefing:
             all_votes.extend(recipient.votes)
 
         ranges = []
-        for body in Station:
-            votes = [vote for vote in all_votes if vote.body is body]
+        for station in Station:
+            votes = [vote for vote in all_votes if vote.body is station]
             votes.sort(key=lambda vote: vote.yes / max(vote.of, 1))
             if votes:
                 ranges.append(VoteRange(votes[0], votes[-1], len(votes)))
@@ -169,28 +173,33 @@ def list_unusual_facts(
     summary: CaseSummary,
     *,
     is_over_allowance: bool = False,
-    differing: Iterable[DifferingOpinion] = (),
-    unmet: tuple[Finding, ...] = (),
+    differing_opinions: Iterable[DifferingOpinion] = (),
+    unmet_findings: tuple[Finding, ...] = (),
     violations: Iterable[Violation] = (),
     is_prize_reduced: bool = False,
-    others: Iterable[UnusualFact] = (),
+    other_unusual_facts: Iterable[UnusualFact] = (),
 ) -> tuple[UnusualFact, ...]:
     """List a case's irregularities, most serious first. ``entries`` are its audit entries in log order."""
-    facts = [*_list_opinion_facts(case), *_list_dispute_facts(case), *_list_undone_objections(case, entries), *others]
-    for opinion in differing:
+    unusual_facts = [
+        *_list_opinion_facts(case),
+        *_list_dispute_facts(case),
+        *_list_undone_objections(case, entries),
+        *other_unusual_facts,
+    ]
+    for opinion in differing_opinions:
         if opinion.nomination_id in {"", case.id}:
-            facts.append(UnusualFact(IrregularityKind.DIFFERING_OPINION, opinion.name, opinion.text))
+            unusual_facts.append(UnusualFact(IrregularityKind.DIFFERING_OPINION, opinion.name, opinion.text))
 
-    facts += list_finding_facts(unmet)
-    facts += [UnusualFact(IrregularityKind.VIOLATION, violation=violation) for violation in violations]
+    unusual_facts += list_finding_facts(unmet_findings)
+    unusual_facts += [UnusualFact(IrregularityKind.VIOLATION, violation=violation) for violation in violations]
     if is_prize_reduced:
-        facts.append(UnusualFact(IrregularityKind.PRIZE_REDUCED))
-    facts += _list_appraisal_facts(case, entries, summary)
+        unusual_facts.append(UnusualFact(IrregularityKind.PRIZE_REDUCED))
+    unusual_facts += _list_appraisal_facts(case, entries, summary)
     if is_over_allowance:
-        facts.append(_build_allowance_fact(case))
-    facts += _list_paper_vote_facts(summary.votes)
+        unusual_facts.append(_build_allowance_fact(case))
+    unusual_facts += _list_paper_vote_facts(summary.votes)
 
-    return tuple(sorted(facts, key=lambda fact: _RANKS[fact.kind]))
+    return tuple(sorted(unusual_facts, key=lambda fact: _GRAVITY_RANKS_BY_KIND[fact.kind]))
 
 
 def list_facts_for_voters(summary: CaseSummary) -> Iterator[UnusualFact]:
@@ -201,8 +210,10 @@ def list_facts_for_voters(summary: CaseSummary) -> Iterator[UnusualFact]:
         yield UnusualFact(IrregularityKind.CONDITIONS_UNMET, findings=summary.unmet)
 
 
-def _build_override_fact(override: PassWithUnprovenConditions) -> UnusualFact:
-    return UnusualFact(IrregularityKind.CHECK_OVERRIDDEN, override.passed_by, override.reason, unclear=override)
+def _build_override_fact(unproven_pass: PassWithUnprovenConditions) -> UnusualFact:
+    return UnusualFact(
+        IrregularityKind.CHECK_OVERRIDDEN, unproven_pass.passed_by, unproven_pass.reason, unclear=unproven_pass
+    )
 
 
 def _list_appraisal_facts(case: Nomination, entries: Sequence[Entry], summary: CaseSummary) -> Iterator[UnusualFact]:
@@ -278,13 +289,15 @@ def _list_opinion_facts(case: Nomination) -> Iterator[UnusualFact]:
 
 def _list_undone_objections(case: Nomination, entries: Iterable[Entry]) -> Iterator[UnusualFact]:
     """Yield the objections and negative opinions that are in the audit log but no longer in the case's state."""
-    times_in_state = {opinion.answered_at for opinion in case.consultations if opinion.answer is AgencyAnswer.NEGATIVE}
+    recorded_objection_times = {
+        opinion.answered_at for opinion in case.consultations if opinion.answer is AgencyAnswer.NEGATIVE
+    }
     if case.publication:
-        times_in_state |= {objection.at for objection in case.publication.objections}
+        recorded_objection_times |= {objection.at for objection in case.publication.objections}
 
     for entry in entries:
         is_negative = entry.tag in ANSWER_TAGS and entry.facts.get("answer") == AgencyAnswer.NEGATIVE
-        if (is_negative or entry.tag in _OBJECTION_TAGS) and entry.at not in times_in_state:
+        if (is_negative or entry.tag in _OBJECTION_TAGS) and entry.at not in recorded_objection_times:
             yield UnusualFact(IrregularityKind.OBJECTION_UNDONE, entry.facts.get("agency", ""), entry.reason)
 
 

@@ -32,6 +32,7 @@ class RevocationSource:
     id: str
     kind: SourceKind
     address: str
+    """The URL."""
     authority: str
     subject: str = ""
     """The subject of the certificate that an OCSP query is about; empty for a CRL."""

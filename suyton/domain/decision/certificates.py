@@ -26,6 +26,7 @@ class Certificate:
     fingerprint: str
     """SHA-256 of its DER form, in lower-case hexadecimal."""
     subject: str
+    """The distinguished name of its owner."""
     issuer: str
     serial: str
     valid_from: datetime
@@ -37,7 +38,7 @@ class BoundCertificate:
     """A certificate bound to ``holder`` from ``bound_at`` until ``unbound_at`` (exclusive)."""
 
     holder: str
-    """An account id, or the result of :func:`seal_holder_id` for an office."""
+    """The owner of the key: an account id, or the result of :func:`seal_holder_id` for an office."""
     province_id: str
     certificate: Certificate
     bound_at: datetime
@@ -116,8 +117,8 @@ def certificate_chain_id(fingerprint: str) -> str:
     return f"certificate:{fingerprint}"
 
 
-def build_role_scopes(bound: BoundCertificate) -> Scopes:
-    return dict.fromkeys((Role.ADMINISTRATOR, *_HOLDERS), bound.province_id)
+def build_role_scopes(binding: BoundCertificate) -> Scopes:
+    return dict.fromkeys((Role.ADMINISTRATOR, *_HOLDERS), binding.province_id)
 
 
 RECOVERABLE_TRUST_FAILURES = frozenset(
@@ -131,8 +132,8 @@ def check_certificate_bindable(binding: BoundCertificate, error: errors.DomainEr
     """Raise ``error`` from the certificate's validation, unless the certificate may still become usable."""
     if error is None or error.facts.get("cause") in RECOVERABLE_TRUST_FAILURES:
         return
-    is_early = binding.bound_at < binding.certificate.valid_from
-    if not (isinstance(error, errors.CertificateExpired) and is_early):
+    is_not_yet_valid = binding.bound_at < binding.certificate.valid_from
+    if not (isinstance(error, errors.CertificateExpired) and is_not_yet_valid):
         raise error
 
 
@@ -145,7 +146,7 @@ def bind_certificate_to_holder(binding: BoundCertificate, act: Act) -> Step[Boun
     )
 
 
-def unbind_signing_certificate(bound: BoundCertificate, act: Act) -> Step[BoundCertificate]:
+def unbind_signing_certificate(binding: BoundCertificate, act: Act) -> Step[BoundCertificate]:
     """Unbind a certificate, so that it can no longer sign. Existing signatures stay valid.
 
     Raises:
@@ -153,38 +154,43 @@ def unbind_signing_certificate(bound: BoundCertificate, act: Act) -> Step[BoundC
         WrongStage: it is already unbound.
         ReasonMissing: no reason is given.
     """
-    stage = CertificateStage.BOUND if bound.unbound_at is None else CertificateStage.UNBOUND
-    permission = PROCEDURE.permit(CertificateAct.UNBIND, stage, act.actor, build_role_scopes(bound), act.at, act.reason)
-    return _build_certificate_step(replace(bound, unbound_at=act.at), permission, act, stage)
+    stage = CertificateStage.BOUND if binding.unbound_at is None else CertificateStage.UNBOUND
+    permission = PROCEDURE.permit(
+        CertificateAct.UNBIND, stage, act.actor, build_role_scopes(binding), act.at, act.reason
+    )
+    return _build_certificate_step(replace(binding, unbound_at=act.at), permission, act, stage)
 
 
-def record_test_signature(bound: BoundCertificate, act: Act) -> Step[BoundCertificate]:
+def record_test_signature(binding: BoundCertificate, act: Act) -> Step[BoundCertificate]:
     """Record that a test page was signed successfully with the certificate.
 
     Raises:
         NotAuthorised: the actor is not its holder or, for a seal, the records clerk.
         WrongStage: it is unbound.
     """
-    stage = CertificateStage.BOUND if bound.unbound_at is None else CertificateStage.UNBOUND
-    permission = PROCEDURE.permit(CertificateAct.TRY, stage, act.actor, build_role_scopes(bound), act.at)
+    stage = CertificateStage.BOUND if binding.unbound_at is None else CertificateStage.UNBOUND
+    permission = PROCEDURE.permit(CertificateAct.TRY, stage, act.actor, build_role_scopes(binding), act.at)
 
-    is_clerk = act.actor.holds(Role.RECORDS_CLERK, bound.province_id, act.at)
-    may_use_certificate = is_clerk if bound.is_seal else act.actor.account_id == bound.holder
+    is_clerk = act.actor.holds(Role.RECORDS_CLERK, binding.province_id, act.at)
+    may_use_certificate = is_clerk if binding.is_seal else act.actor.account_id == binding.holder
     if not may_use_certificate:
         raise errors.NotAuthorised(act=CertificateAct.TRY.value, roles="")
-    return _build_certificate_step(replace(bound, tried_at=bound.tried_at or act.at), permission, act, stage)
+    return _build_certificate_step(replace(binding, tried_at=binding.tried_at or act.at), permission, act, stage)
 
 
 def _build_certificate_step(
-    after: BoundCertificate, permission: Permit[CertificateAct, CertificateStage], act: Act, stage: CertificateStage
+    after: BoundCertificate,
+    permission: Permit[CertificateAct, CertificateStage],
+    act: Act,
+    stage_before: CertificateStage,
 ) -> Step[BoundCertificate]:
     certificate = after.certificate
     entry = build_audit_entry(
         permission,
         act,
         chain=certificate_chain_id(certificate.fingerprint),
-        stage_from=stage,
-        stage_to=permission.transition.to or stage,
+        stage_from=stage_before,
+        stage_to=permission.transition.to or stage_before,
         facts={
             "holder": after.holder,
             "subject": certificate.subject,

@@ -13,16 +13,16 @@ def announce_decision(before: Decision, step: Step[Decision]) -> Iterator[Notice
     """Notify a reviewing body, a signer or the records clerk that a decision no longer waits for them."""
     after = step.state
     entry = step.entry
-    facts = {"title": step.state.title}
-    is_over = after.stage in ENDED_EARLY_STAGES and not after.is_taken_back
+    params = {"title": step.state.title}
+    has_ended_early = after.stage in ENDED_EARLY_STAGES and not after.is_taken_back
     is_reassigned = after.stage is DecisionStage.IN_SIGNING and after.signer_id != before.signer_id
-    is_ended_by_another = is_over and before.signer_id != entry.account_id
+    is_ended_by_another = has_ended_early and before.signer_id != entry.account_id
 
     review_step = before.pending_review
     if review_step and review_step != after.pending_review and entry.role != Role.DRAFT_REVIEWER:
-        yield from announce("no_longer_to_review", [Addressee(Role.DRAFT_REVIEWER, review_step.body_id)], step, facts)
+        yield from announce("no_longer_to_review", [Addressee(Role.DRAFT_REVIEWER, review_step.body_id)], step, params)
     if before.is_with_signer and (is_reassigned or is_ended_by_another or after.pending_review):
         signer = Addressee(before.signer_role, before.province_id, before.signer_id)
-        yield from announce("no_longer_to_sign", [signer], step, facts)
-    if before.stage is DecisionStage.SIGNED and is_over:
-        yield from announce("no_longer_to_issue", [Addressee(Role.RECORDS_CLERK, after.province_id)], step, facts)
+        yield from announce("no_longer_to_sign", [signer], step, params)
+    if before.stage is DecisionStage.SIGNED and has_ended_early:
+        yield from announce("no_longer_to_issue", [Addressee(Role.RECORDS_CLERK, after.province_id)], step, params)

@@ -47,23 +47,23 @@ def build_recipients(nominations: Iterable[Nomination]) -> tuple[Recipient, ...]
 def build_change_recipients(
     grant: Decision,
     nominations: Sequence[Nomination],
-    corrected_names: Mapping[str, str],
-    corrections: Mapping[str, CorrectedDetails] = MappingProxyType({}),
+    corrected_names_by_id: Mapping[str, str],
+    corrections_by_id: Mapping[str, CorrectedDetails] = MappingProxyType({}),
 ) -> tuple[Recipient, ...]:
     """Build a correction's recipients with their new details, or a cancellation's with the prizes granted."""
     awardees_by_id = {recipient.nomination_id: recipient for recipient in grant.current_recipients}
 
     def add_correction_or_prize(recipient: Recipient) -> Recipient:
         awardee = awardees_by_id.get(recipient.nomination_id)
-        correction = corrections.get(recipient.nomination_id)
+        correction = corrections_by_id.get(recipient.nomination_id)
         if awardee is not None and correction is not None:
             # Keep the printed details, so that the paper can show both old and new.
             recipient = replace(recipient, particulars=awardee.particulars, merit=awardee.merit, corrected=correction)
 
-        is_correction = bool(corrected_names or corrections)
+        is_correction = bool(corrected_names_by_id or corrections_by_id)
         return replace(
             recipient,
-            corrected_name=corrected_names.get(recipient.nomination_id, "").strip(),
+            corrected_name=corrected_names_by_id.get(recipient.nomination_id, "").strip(),
             prize_vnd=0 if is_correction or awardee is None else awardee.prize_vnd,
         )
 
@@ -85,20 +85,20 @@ def check_ready_for_decision(nominations: Sequence[Nomination], award_id: str) -
 
 
 def check_same_award(nominations: Sequence[Nomination], award_id: str) -> None:
-    awards = {award_id, *(nomination.award_id for nomination in nominations)}
-    if len(awards) > 1:
-        raise errors.MixedAwards(awards=", ".join(sorted(awards)))
+    award_ids = {award_id, *(nomination.award_id for nomination in nominations)}
+    if len(award_ids) > 1:
+        raise errors.MixedAwards(awards=", ".join(sorted(award_ids)))
 
 
 def check_correction_or_cancellation(
-    decision: Decision, referred: Decision | None, listed: Sequence[Nomination]
+    decision: Decision, grant: Decision | None, nominations: Sequence[Nomination]
 ) -> None:
-    """Check that a correction or cancellation can be applied to the issued decision ``referred``.
+    """Check that a correction or cancellation can be applied to the issued decision ``grant``.
 
-    ``listed`` are its nominations in their current state.
+    ``nominations`` are its nominations in their current state.
 
     Raises:
-        NotAGrant: ``referred`` is not an issued grant.
+        NotAGrant: ``grant`` is not an issued grant.
         NotARecipient: the issued decision does not name one of the nominations.
         AlreadyCancelled: an award is already cancelled.
         NominationNotReady: a nomination has not recorded its award yet.
@@ -106,17 +106,17 @@ def check_correction_or_cancellation(
         MeritTooLong: a corrected merit is too long.
         ReasonMissing: the ground of Art. 93.2, or the explanation, is missing.
     """
-    if referred is None or referred.stage is not DecisionStage.ISSUED:
+    if grant is None or grant.stage is not DecisionStage.ISSUED:
         raise errors.NotAGrant()
-    if referred.kind is not DecisionKind.GRANT:
+    if grant.kind is not DecisionKind.GRANT:
         raise errors.NotAGrant()
 
-    recipient_ids = {recipient.nomination_id for recipient in referred.current_recipients}
+    recipient_ids = {recipient.nomination_id for recipient in grant.current_recipients}
     for recipient in decision.recipients:
         if recipient.nomination_id not in recipient_ids:
-            raise errors.NotARecipient(number=referred.number, nomination=recipient.nomination_id)
+            raise errors.NotARecipient(number=grant.number, nomination=recipient.nomination_id)
 
-    _check_all_awarded(listed)
+    _check_all_awarded(nominations)
     _check_change_reason_and_content(decision)
 
 

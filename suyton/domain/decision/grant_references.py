@@ -23,25 +23,25 @@ from suyton.domain.rules.rulebook import Rulebook
 _DAY_IN_WORDS = r" ngày \d+ tháng \d+ năm \d+"
 
 
-def cite_current_grant_number_and_date(change: Decision, grant: Decision) -> Decision:
+def cite_current_grant_number_and_date(amendment: Decision, grant: Decision) -> Decision:
     """Make a correction or cancellation cite its grant's current number and date."""
-    day = get_decision_date(grant)
-    citation_pattern = rf"(?<!\d){re.escape(change.refers_to_number or grant.number)}({_DAY_IN_WORDS})?"
+    grant_date = get_decision_date(grant)
+    citation_pattern = rf"(?<!\d){re.escape(amendment.refers_to_number or grant.number)}({_DAY_IN_WORDS})?"
     title = re.sub(
         citation_pattern,
-        lambda old: f"{grant.number} {format_official_date(day)}" if old[1] else grant.number,
-        change.title,
+        lambda old_citation: f"{grant.number} {format_official_date(grant_date)}" if old_citation[1] else grant.number,
+        amendment.title,
     )
-    return replace(change, title=title, refers_to_number=grant.number, refers_to_day=day)
+    return replace(amendment, title=title, refers_to_number=grant.number, refers_to_day=grant_date)
 
 
-def sync_change_with_grant(change: Decision, grant: Decision, changes: Iterable[Decision]) -> Decision:
+def sync_change_with_grant(amendment: Decision, grant: Decision, amendments: Iterable[Decision]) -> Decision:
     """Update a correction or cancellation with its grant's current names and prizes.
 
-    The grant's other corrections and cancellations in ``changes`` are applied first.
+    The grant's other corrections and cancellations in ``amendments`` are applied first.
     """
-    other_changes = [decision for decision in changes if decision.id != change.id]
-    current_recipients = apply_later_decisions(grant, other_changes).current_recipients
+    other_amendments = [decision for decision in amendments if decision.id != amendment.id]
+    current_recipients = apply_later_decisions(grant, other_amendments).current_recipients
     awardees_by_id = {recipient.nomination_id: recipient for recipient in current_recipients}
 
     def sync_recipient_with_grant(recipient: Recipient) -> Recipient:
@@ -54,20 +54,22 @@ def sync_change_with_grant(change: Decision, grant: Decision, changes: Iterable[
             is_outsider=awardee.is_outsider,
             printed_line=awardee.printed_line,
             # A draft of an earlier release lacks this, and must still agree with its grant.
-            corrected_by=_list_correction_numbers(other_changes, awardee) if awardee.printed_line else (),
-            corrected_line=_choose_corrected_line(recipient, awardee) if change.kind is DecisionKind.CORRECT else None,
+            corrected_by=_list_correction_numbers(other_amendments, awardee) if awardee.printed_line else (),
+            corrected_line=_choose_corrected_line(recipient, awardee)
+            if amendment.kind is DecisionKind.CORRECT
+            else None,
             name=awardee.name,
             unit_name=awardee.unit_name,
             name_at_achievement=awardee.name_at_achievement,
             particulars=awardee.particulars,
             merit="" if recipient.corrected == NO_CORRECTIONS else awardee.merit,
-            prize_vnd=awardee.prize_vnd if change.kind is DecisionKind.CANCEL else 0,
+            prize_vnd=awardee.prize_vnd if amendment.kind is DecisionKind.CANCEL else 0,
         )
 
     recipients = with_namesake_positions(
-        map(sync_recipient_with_grant, change.recipients), grant.current_recipients, current_recipients
+        map(sync_recipient_with_grant, amendment.recipients), grant.current_recipients, current_recipients
     )
-    return with_recipients(cite_current_grant_number_and_date(change, grant), recipients)
+    return with_recipients(cite_current_grant_number_and_date(amendment, grant), recipients)
 
 
 def _choose_corrected_line(correction: Recipient, awardee: Recipient) -> RecipientLine | None:
@@ -81,48 +83,48 @@ def _choose_corrected_line(correction: Recipient, awardee: Recipient) -> Recipie
     return apply_corrected_details(awardee, correction.corrected_name, correction.corrected).printed_line
 
 
-def _list_correction_numbers(changes: Iterable[Decision], recipient: Recipient) -> tuple[str, ...]:
+def _list_correction_numbers(amendments: Iterable[Decision], recipient: Recipient) -> tuple[str, ...]:
     numbers = []
-    for change in sorted(changes, key=lambda change: change.stage_since):
-        is_issued_correction = change.kind is DecisionKind.CORRECT and change.stage is DecisionStage.ISSUED
+    for amendment in sorted(amendments, key=lambda amendment: amendment.stage_since):
+        is_issued_correction = amendment.kind is DecisionKind.CORRECT and amendment.stage is DecisionStage.ISSUED
         if is_issued_correction and any(
-            correction.nomination_id == recipient.nomination_id for correction in change.current_recipients
+            correction.nomination_id == recipient.nomination_id for correction in amendment.current_recipients
         ):
-            numbers.append(change.number)
+            numbers.append(amendment.number)
     return tuple(numbers)
 
 
-def check_change_matches_grant(change: Decision, grant: Decision, changes: Iterable[Decision]) -> None:
+def check_change_matches_grant(amendment: Decision, grant: Decision, amendments: Iterable[Decision]) -> None:
     """Raise GrantChanged if a correction or cancellation describes an outdated grant."""
-    now = sync_change_with_grant(change, grant, changes)
-    if change.refers_to_day is None:  # an earlier version stored only the number
-        is_current = change.refers_to_number == grant.number
+    synced_amendment = sync_change_with_grant(amendment, grant, amendments)
+    if amendment.refers_to_day is None:  # an earlier version stored only the number
+        is_current = amendment.refers_to_number == grant.number
     else:
-        is_current = _extract_cited_grant_details(change) == _extract_cited_grant_details(now)
+        is_current = _extract_cited_grant_details(amendment) == _extract_cited_grant_details(synced_amendment)
     if not is_current:
         raise errors.GrantChanged(number=grant.number)
 
 
-def _extract_cited_grant_details(change: Decision) -> tuple[object, ...]:
-    return change.refers_to_number, change.refers_to_day, change.current_recipients
+def _extract_cited_grant_details(amendment: Decision) -> tuple[object, ...]:
+    return amendment.refers_to_number, amendment.refers_to_day, amendment.current_recipients
 
 
 def check_correction_has_effect(
-    change: Decision, grant: Decision, changes: Iterable[Decision], *, for_every_recipient: bool
+    amendment: Decision, grant: Decision, amendments: Iterable[Decision], *, for_every_recipient: bool
 ) -> None:
     """Raise NameUnchanged if a correction changes nobody or, with ``for_every_recipient``, leaves anybody unchanged."""
     current_recipients = apply_later_decisions(
-        grant, (decision for decision in changes if decision.id != change.id)
+        grant, (decision for decision in amendments if decision.id != amendment.id)
     ).current_recipients
     awardees_by_id = {recipient.nomination_id: recipient for recipient in current_recipients}
 
     unchanged_recipients = []
-    for correction in change.current_recipients:
+    for correction in amendment.current_recipients:
         recipient = awardees_by_id.get(correction.nomination_id)
         if recipient and not _has_effect(correction, recipient):
             unchanged_recipients.append(recipient)
 
-    if unchanged_recipients and (for_every_recipient or len(unchanged_recipients) == len(change.current_recipients)):
+    if unchanged_recipients and (for_every_recipient or len(unchanged_recipients) == len(amendment.current_recipients)):
         variant = "nothing_corrected" if for_every_recipient else "already_corrected"
         if for_every_recipient and unchanged_recipients[0].particulars.printed_details:
             variant = "stated_details"
@@ -136,19 +138,21 @@ def _has_effect(correction: Recipient, awardee: Recipient) -> bool:
     return corrected_awardee != awardee
 
 
-def check_awards_changeable(change: Decision, changes: Iterable[Decision], nominations: Sequence[Nomination]) -> None:
+def check_awards_changeable(
+    amendment: Decision, amendments: Iterable[Decision], nominations: Sequence[Nomination]
+) -> None:
     """Check that the grant's awards can still be changed.
 
-    ``changes`` are all decisions that refer to the grant.
+    ``amendments`` are all decisions that refer to the grant.
 
     Raises:
         AlreadyCancelled: another numbered decision cancels one of them, even if a later decision
             has granted the award again.
         DossierDestroyed: a nomination's dossier is destroyed, so it accepts no more acts.
     """
-    recipient_ids = {recipient.nomination_id for recipient in change.current_recipients}
-    for decision in changes:
-        if decision.id != change.id and decision.kind is DecisionKind.CANCEL and decision.stage.has_number:
+    recipient_ids = {recipient.nomination_id for recipient in amendment.current_recipients}
+    for decision in amendments:
+        if decision.id != amendment.id and decision.kind is DecisionKind.CANCEL and decision.stage.has_number:
             for recipient in decision.current_recipients:
                 if recipient.nomination_id in recipient_ids:
                     raise errors.AlreadyCancelled(nomination=recipient.nomination_id)
@@ -158,19 +162,19 @@ def check_awards_changeable(change: Decision, changes: Iterable[Decision], nomin
             raise errors.DossierDestroyed(on=f"{case.destroyed_at.astimezone(HANOI):%d/%m/%Y}")
 
 
-def check_undo_keeps_current_number(restored: Nomination, decisions: Iterable[Decision]) -> None:
+def check_undo_keeps_current_number(restored_case: Nomination, decisions: Iterable[Decision]) -> None:
     """Raise ActedOnSince if an undo would restore an outdated decision number or date.
 
     This can happen because a reopened nomination is not updated when the number or date of its former decision is
     corrected.
     """
-    recovery = restored.recovery
-    decided_at = restored.decided_at
-    cited_number_and_date = restored.decision_number, decided_at and to_local_date(decided_at)
+    recovery = restored_case.recovery
+    decided_at = restored_case.decided_at
+    cited_number_and_date = restored_case.decision_number, decided_at and to_local_date(decided_at)
 
     renumbered_decisions = (decision for decision in decisions if decision.numbers_before)
     for decision in renumbered_decisions:
-        is_cited = decision.id == restored.decision_id
+        is_cited = decision.id == restored_case.decision_id
         if is_cited and cited_number_and_date != (decision.number, get_decision_date(decision)):
             raise errors.ActedOnSince()
         if recovery and decision.id == recovery.decision_id and recovery.cancelled_by != decision.number:

@@ -61,8 +61,8 @@ def map_files_by_stage(decision: Decision) -> dict[PaperStage, DocumentReference
 
 def with_signing_capacity(decision: Decision, assignment: Assignment | None, act: Act) -> Decision:
     """Set whether the Chairman signs or an assigned vice-chairman; raise NoLiveAssignment if neither."""
-    by_office = act.actor.account_id != decision.signer_id and decision.signer_role is Role.CHAIRMAN
-    if by_office or act.actor.holds(Role.CHAIRMAN, decision.province_id, act.at):
+    is_office_acting_for_chairman = act.actor.account_id != decision.signer_id and decision.signer_role is Role.CHAIRMAN
+    if is_office_acting_for_chairman or act.actor.holds(Role.CHAIRMAN, decision.province_id, act.at):
         return replace(decision, capacity="chairman", assignment_id="")
     if assignment is None or not (assignment.is_live(act.at) and _is_assignment_for_signer(assignment, decision)):
         raise errors.NoLiveAssignment(signer=decision.signer_name)
@@ -74,7 +74,7 @@ def with_signer(decision: Decision, signer: Signer) -> Decision:
 
 
 def with_paper_signer_and_capacity(
-    decision: Decision, signer: Signer, assignment: Assignment | None, on: date
+    decision: Decision, signer: Signer, assignment: Assignment | None, day: date
 ) -> Decision:
     """Set who signed on paper, and in which capacity.
 
@@ -88,18 +88,18 @@ def with_paper_signer_and_capacity(
 
     if signer.role is Role.CHAIRMAN:
         return replace(signed_decision, capacity="chairman", assignment_id="")
-    if assignment is None or not is_signer_assigned_on(assignment, signed_decision, on):
-        raise errors.NoLiveAssignment(signer=signer.name, variant="on_day", day=on.isoformat())
+    if assignment is None or not is_signer_assigned_on(assignment, signed_decision, day):
+        raise errors.NoLiveAssignment(signer=signer.name, variant="on_day", day=day.isoformat())
     return replace(signed_decision, capacity="for_the_chairman", assignment_id=assignment.id)
 
 
-def is_signer_assigned_on(assignment: Assignment, decision: Decision, on: date) -> bool:
+def is_signer_assigned_on(assignment: Assignment, decision: Decision, day: date) -> bool:
     """Return whether the assignment covered the signer at any time of a day in Vietnam."""
-    day_before = end_of_day(on - timedelta(days=1))
+    day_before = end_of_day(day - timedelta(days=1))
     return (
         _is_assignment_for_signer(assignment, decision)
         and not assignment.is_void
-        and assignment.valid_from <= end_of_day(on)
+        and assignment.valid_from <= end_of_day(day)
         and (assignment.valid_to is None or day_before < assignment.valid_to)
     )
 
@@ -115,7 +115,9 @@ def record_numbered_paper(decision: Decision, paper: DocumentReference, act: Act
     return build_case_step(decision, after, permission, act, {"sha256": paper.sha256})
 
 
-def calculate_prize(rule: AwardRule, subject: SubjectKind, rulebook: Rulebook, on: date, state_order: str = "") -> int:
+def calculate_prize(
+    award: AwardRule, subject_kind: SubjectKind, rulebook: Rulebook, day: date, state_order: str = ""
+) -> int:
     """Calculate one recipient's prize in VND: a fixed sum, or a multiple of the base wage, rounded up.
 
     Return 0 if the rule pack has no prize for this award, or for the State order (medal) ``state_order``.
@@ -123,30 +125,30 @@ def calculate_prize(rule: AwardRule, subject: SubjectKind, rulebook: Rulebook, o
     Raises:
         PrizeUncertain: no base wage is known for the day.
     """
-    prize = next((prize for prize in rule.prizes if prize.subject is subject), None)
+    prize = next((prize for prize in award.prizes if prize.subject is subject_kind), None)
     if prize and prize.vnd:
         return prize.vnd
 
-    multiple = _find_wage_multiple(rule, prize, state_order) if prize else None
-    if multiple is None:
+    wage_multiple = _find_wage_multiple(award, prize, state_order) if prize else None
+    if wage_multiple is None:
         return 0
 
-    wage = find_base_wage(rulebook.base_wages, on)
+    wage = find_base_wage(rulebook.base_wages, day)
     if wage is None:
-        raise errors.PrizeUncertain(award=rule.id, date=on.isoformat())
+        raise errors.PrizeUncertain(award=award.id, date=day.isoformat())
     rounding_vnd = rulebook.prize_rounding
-    return ceil(multiple * wage.vnd / rounding_vnd) * rounding_vnd
+    return ceil(wage_multiple * wage.vnd / rounding_vnd) * rounding_vnd
 
 
-def _find_wage_multiple(rule: AwardRule, prize: Prize, state_order: str) -> Decimal | None:
+def _find_wage_multiple(award: AwardRule, prize: Prize, state_order: str) -> Decimal | None:
     if not prize.by_class:
         return prize.multiple
-    classes = [order for order in rule.orders if prize.order and order.startswith(prize.order)]
-    return dict(zip(classes, prize.by_class, strict=False)).get(state_order)
+    order_classes = [order for order in award.orders if prize.order and order.startswith(prize.order)]
+    return dict(zip(order_classes, prize.by_class, strict=False)).get(state_order)
 
 
-def find_base_wage(wages: Iterable[BaseWage], on: date) -> BaseWage | None:
-    return max((wage for wage in wages if wage.valid_from <= on), key=lambda wage: wage.valid_from, default=None)
+def find_base_wage(wages: Iterable[BaseWage], day: date) -> BaseWage | None:
+    return max((wage for wage in wages if wage.valid_from <= day), key=lambda wage: wage.valid_from, default=None)
 
 
 def with_base_wage(decision: Decision, rulebook: Rulebook, at: datetime) -> Decision:
@@ -165,13 +167,13 @@ def with_calculated_prizes(decision: Decision, rulebook: Rulebook, at: datetime)
     """
     if decision.kind is DecisionKind.GRANT:
         issue_day = to_local_date(at)
-        rule = rulebook.award(decision.award_id)
+        award = rulebook.award(decision.award_id)
 
         def with_recipient_prize(recipient: Recipient) -> Recipient:
-            prize = calculate_prize(rule, recipient.subject_kind, rulebook, issue_day)
-            return recipient if recipient.struck else replace(recipient, prize_vnd=prize, paid_before_vnd=0)
+            prize_vnd = calculate_prize(award, recipient.subject_kind, rulebook, issue_day)
+            return recipient if recipient.struck else replace(recipient, prize_vnd=prize_vnd, paid_before_vnd=0)
 
-        is_title = rule.category is AwardCategory.TITLE
+        is_title = award.category is AwardCategory.TITLE
         recipients = tuple(map(with_recipient_prize, decision.recipients))
         decision = replace(with_base_wage(decision, rulebook, at), recipients=recipients, is_title=is_title)
     return with_recipients(replace(decision, fund=rulebook.fund), decision.recipients)
@@ -180,8 +182,8 @@ def with_calculated_prizes(decision: Decision, rulebook: Rulebook, at: datetime)
 def with_recipients(decision: Decision, recipients: Iterable[Recipient]) -> Decision:
     """Set the recipients and recalculate the total of their prizes."""
     after = replace(decision, recipients=tuple(recipients))
-    total = sum(recipient.prize_vnd for recipient in after.current_recipients)
-    return replace(after, total_vnd=total, fund=decision.fund if total else "")
+    total_vnd = sum(recipient.prize_vnd for recipient in after.current_recipients)
+    return replace(after, total_vnd=total_vnd, fund=decision.fund if total_vnd else "")
 
 
 def deduct_prize_already_paid(recipient: Recipient, paid_vnd: int) -> Recipient:
@@ -189,15 +191,15 @@ def deduct_prize_already_paid(recipient: Recipient, paid_vnd: int) -> Recipient:
 
     Of several titles only the highest is paid (Decree 152/2025/NĐ-CP Art. 49.5).
     """
-    full_prize = recipient.prize_vnd + recipient.paid_before_vnd
-    deduction_vnd = min(full_prize, paid_vnd)
-    return replace(recipient, prize_vnd=full_prize - deduction_vnd, paid_before_vnd=deduction_vnd)
+    full_prize_vnd = recipient.prize_vnd + recipient.paid_before_vnd
+    deduction_vnd = min(full_prize_vnd, paid_vnd)
+    return replace(recipient, prize_vnd=full_prize_vnd - deduction_vnd, paid_before_vnd=deduction_vnd)
 
 
-def deduct_other_title_prizes(decision: Decision, paid_vnd: Mapping[str, int]) -> Decision:
-    """Deduct from each recipient's prize what their other titles paid; ``paid_vnd`` is keyed by nomination id."""
+def deduct_other_title_prizes(decision: Decision, paid_vnd_by_nomination_id: Mapping[str, int]) -> Decision:
+    """Deduct from each recipient's prize what their other titles paid; ``paid_vnd_by_nomination_id`` is keyed by nomination id."""
     recipients = (
-        deduct_prize_already_paid(recipient, paid_vnd.get(recipient.nomination_id, 0))
+        deduct_prize_already_paid(recipient, paid_vnd_by_nomination_id.get(recipient.nomination_id, 0))
         for recipient in decision.recipients
     )
     return with_recipients(decision, recipients)
@@ -237,11 +239,11 @@ _CODE_SEPARATORS = re.compile(r"[\s\u2010-\u2015-]+")
 _MAX_CODE_INPUT_LENGTH = 64
 
 
-def parse_lookup_code(typed: str) -> str:
+def parse_lookup_code(submitted_code: str) -> str:
     """Normalise a typed code (ignore dashes, spaces, case; read I and L as 1, O as 0); "" if it is invalid."""
-    if len(typed) > _MAX_CODE_INPUT_LENGTH:
+    if len(submitted_code) > _MAX_CODE_INPUT_LENGTH:
         return ""
-    bare_code = _CODE_SEPARATORS.sub("", typed)
+    bare_code = _CODE_SEPARATORS.sub("", submitted_code)
     # Check before upper(): some non-ASCII characters have an ASCII capital.
     if not bare_code.isascii():
         return ""
@@ -291,6 +293,7 @@ class PaperStanding:
     """An issued decision as printed, with the later corrections and cancellations that concern its recipients."""
 
     code: str
+    """The lookup code."""
     number: str
     dated_on: date | None
     title: str
@@ -300,6 +303,7 @@ class PaperStanding:
     signer_name: str
     capacity: str
     recipients: tuple[str, ...]
+    """The recipients' names."""
     changes: tuple[LaterChange, ...]
     sha256: str
     """SHA-256 hash of the issued file, against which a copy can be checked."""
@@ -343,11 +347,11 @@ class PaperValidity(StrEnum):
 
 
 def build_public_decision_status(
-    decision: Decision, changes: Iterable[Decision], amended: Decision | None = None
+    decision: Decision, amendments: Iterable[Decision], amended_decision: Decision | None = None
 ) -> PaperStanding | None:
     """Build the public status of a decision; None if it is not issued.
 
-    ``changes`` are its corrections and cancellations or, if it is one itself, those of the decision ``amended``.
+    ``amendments`` are its corrections and cancellations or, if it is one itself, those of the decision ``amended_decision``.
     """
     if decision.stage is not DecisionStage.ISSUED or decision.issued_paper is None:
         return None
@@ -357,16 +361,22 @@ def build_public_decision_status(
     # Recipients who share a name are told apart by their position in the original decision. A correction or
     # cancellation has stored that position in `recipient.place`, which is 0 for a unique name.
     is_correction_or_cancellation = bool(decision.refers_to)
-    positions = {} if is_correction_or_cancellation else find_namesake_positions(decision.current_recipients)
-    namesakes = {
-        recipient.nomination_id: describe_namesake(recipient, positions.get(recipient.nomination_id, recipient.place))
+    namesake_positions_by_id = (
+        {} if is_correction_or_cancellation else find_namesake_positions(decision.current_recipients)
+    )
+    namesakes_by_id = {
+        recipient.nomination_id: describe_namesake(
+            recipient, namesake_positions_by_id.get(recipient.nomination_id, recipient.place)
+        )
         for recipient in decision.current_recipients
     }
 
-    issued_changes = [change for change in changes if change.stage is DecisionStage.ISSUED]
-    issued_changes.sort(key=lambda change: change.stage_since)
-    if amended:
-        issued_changes = [replace(change, code="") for change in issued_changes if _follows(change, decision)]
+    issued_amendments = [amendment for amendment in amendments if amendment.stage is DecisionStage.ISSUED]
+    issued_amendments.sort(key=lambda amendment: amendment.stage_since)
+    if amended_decision:
+        issued_amendments = [
+            replace(amendment, code="") for amendment in issued_amendments if _follows(amendment, decision)
+        ]
 
     return PaperStanding(
         code=decision.code,
@@ -379,11 +389,13 @@ def build_public_decision_status(
         signer_name=decision.signer_name,
         capacity=decision.capacity,
         recipients=tuple(names_by_id.values()),
-        changes=tuple(_summarize_later_change(change, names_by_id, namesakes) for change in issued_changes),
+        changes=tuple(
+            _summarize_later_change(amendment, names_by_id, namesakes_by_id) for amendment in issued_amendments
+        ),
         sha256=decision.issued_paper.sha256,
         is_on_paper=decision.is_on_paper,
-        namesakes=tuple(namesakes.values()),
-        amends=AmendedDecision(amended.number, amended.dated_on) if amended else None,
+        namesakes=tuple(namesakes_by_id.values()),
+        amends=AmendedDecision(amended_decision.number, amended_decision.dated_on) if amended_decision else None,
         corrected_names=_list_corrected_names(decision.current_recipients),
     )
 
@@ -402,18 +414,18 @@ def _list_corrected_names(recipients: Sequence[Recipient]) -> tuple[str, ...]:
 
 
 def _summarize_later_change(
-    change: Decision, names_by_id: dict[str, str], namesakes: dict[str, Namesake | None]
+    amendment: Decision, names_by_id: dict[str, str], namesakes_by_id: dict[str, Namesake | None]
 ) -> LaterChange:
     """Summarize a correction or cancellation for the public, under the names that the original decision printed."""
-    recipients = [recipient for recipient in change.current_recipients if recipient.nomination_id in names_by_id]
+    recipients = [recipient for recipient in amendment.current_recipients if recipient.nomination_id in names_by_id]
     return LaterChange(
-        kind=change.kind,
-        number=change.number,
-        dated_on=change.dated_on,
+        kind=amendment.kind,
+        number=amendment.number,
+        dated_on=amendment.dated_on,
         names=tuple(names_by_id[recipient.nomination_id] for recipient in recipients),
         corrected_names=_list_corrected_names(recipients),
-        code=change.code,
-        namesakes=tuple(namesakes[recipient.nomination_id] for recipient in recipients),
+        code=amendment.code,
+        namesakes=tuple(namesakes_by_id[recipient.nomination_id] for recipient in recipients),
     )
 
 

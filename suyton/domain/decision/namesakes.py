@@ -20,14 +20,16 @@ class Namesake:
     """Position, from 1, among the recipients of that kind in the granting decision."""
 
 
-def find_namesake_positions(printed: Sequence[Recipient], renamed: Iterable[Recipient] = ()) -> dict[str, int]:
+def find_namesake_positions(
+    printed_recipients: Sequence[Recipient], renamed_recipients: Iterable[Recipient] = ()
+) -> dict[str, int]:
     """Map the nomination id of each recipient who shares a name to their position on the printed decision.
 
-    Positions count from 1 among recipients of the same kind. ``renamed`` are the same recipients after corrections,
+    Positions count from 1 among recipients of the same kind. ``renamed_recipients`` are the same recipients after corrections,
     since a correction can also make two names equal.
     """
     ids_by_name: dict[str, set[str]] = defaultdict(set)
-    for recipient in (*printed, *renamed):
+    for recipient in (*printed_recipients, *renamed_recipients):
         ids_by_name[canonicalize_name(strip_namesake_suffix(recipient.honoured_name))].add(recipient.nomination_id)
 
     namesake_ids: set[str] = set()
@@ -36,12 +38,12 @@ def find_namesake_positions(printed: Sequence[Recipient], renamed: Iterable[Reci
             namesake_ids |= nomination_ids
 
     counts_by_kind = Counter[SubjectKind]()
-    positions = {}
-    for recipient in printed:
+    positions_by_nomination_id = {}
+    for recipient in printed_recipients:
         counts_by_kind[recipient.subject_kind] += 1
         if recipient.nomination_id in namesake_ids:
-            positions[recipient.nomination_id] = counts_by_kind[recipient.subject_kind]
-    return positions
+            positions_by_nomination_id[recipient.nomination_id] = counts_by_kind[recipient.subject_kind]
+    return positions_by_nomination_id
 
 
 def describe_namesake(recipient: Recipient, position: int) -> Namesake | None:
@@ -50,7 +52,9 @@ def describe_namesake(recipient: Recipient, position: int) -> Namesake | None:
 
 
 def with_namesake_positions(
-    recipients: Iterable[Recipient], printed: Sequence[Recipient], renamed: Iterable[Recipient]
+    recipients: Iterable[Recipient], printed_recipients: Sequence[Recipient], renamed_recipients: Iterable[Recipient]
 ) -> tuple[Recipient, ...]:
-    positions = find_namesake_positions(printed, renamed)
-    return tuple(replace(recipient, place=positions.get(recipient.nomination_id, 0)) for recipient in recipients)
+    positions_by_nomination_id = find_namesake_positions(printed_recipients, renamed_recipients)
+    return tuple(
+        replace(recipient, place=positions_by_nomination_id.get(recipient.nomination_id, 0)) for recipient in recipients
+    )

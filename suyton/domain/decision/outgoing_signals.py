@@ -76,51 +76,55 @@ def list_acts_on_send_back(decision: Decision) -> Iterator[AddressedAct]:
 def list_acts_on_issue(decision: Decision) -> Iterator[AddressedAct]:
     """Yield the act that an issued decision sends to each recipient's nomination, with the facts to record."""
     for recipient in decision.current_recipients:
-        facts = {"decided_on": get_decision_date(decision).isoformat()}
+        details = {"decided_on": get_decision_date(decision).isoformat()}
         if decision.kind is DecisionKind.CORRECT:
             # A correction's recipient has both the old details and the new ones.
-            facts = {"name": ""} | _extract_corrected_fields(recipient, correct_recipient(recipient, recipient))
+            details = {"name": ""} | _extract_corrected_fields(recipient, correct_recipient(recipient, recipient))
         elif decision.kind is DecisionKind.CANCEL and decision.ground is not None:
-            facts = {"ground": decision.ground.value, "money": str(recipient.prize_vnd)}
+            details = {"ground": decision.ground.value, "money": str(recipient.prize_vnd)}
         elif recipient.name:
-            facts["name"] = recipient.name
+            details["name"] = recipient.name
         act = ACT_ON_ISSUE[decision.kind]
-        yield recipient.nomination_id, _build_act_keyed_by_annulments(decision, act, decision.explanation, facts)
+        yield recipient.nomination_id, _build_act_keyed_by_annulments(decision, act, decision.explanation, details)
 
 
 def list_acts_on_annulment(decision: Decision) -> Iterator[AddressedAct]:
     """Yield the acts that undo the last annulled paper entry on its nominations; none if the decision was reissued."""
     if not decision.annulled_entries or decision.stage is DecisionStage.ISSUED:
         return
-    entry = decision.annulled_entries[-1]
+    annulled_entry = decision.annulled_entries[-1]
     for recipient in decision.current_recipients:
-        facts = {"number": entry.number} | _extract_corrected_fields(recipient, recipient)
+        details = {"number": annulled_entry.number} | _extract_corrected_fields(recipient, recipient)
         act = ACT_ON_ANNULMENT[decision.kind]
-        yield recipient.nomination_id, _build_act_keyed_by_annulments(decision, act, entry.reason, facts)
+        yield recipient.nomination_id, _build_act_keyed_by_annulments(decision, act, annulled_entry.reason, details)
 
 
-def _extract_corrected_fields(correction: Recipient, printed: Recipient) -> dict[str, str]:
-    """Return the ``printed`` values of the fields that the correction changes."""
-    candidates = (
-        ("name", correction.corrected_name, printed.honoured_name),
-        ("unit", correction.corrected.unit, printed.unit_name),
-        ("post", correction.corrected.changes_post, printed.particulars.post),
-        ("workplace", correction.corrected.changes_workplace, printed.particulars.address),
-        ("printed_details", correction.corrected.changes_printed_details, printed.particulars.printed_details),
+def _extract_corrected_fields(correction: Recipient, printed_recipient: Recipient) -> dict[str, str]:
+    """Return the ``printed_recipient`` values of the fields that the correction changes."""
+    correctable_fields = (
+        ("name", correction.corrected_name, printed_recipient.honoured_name),
+        ("unit", correction.corrected.unit, printed_recipient.unit_name),
+        ("post", correction.corrected.changes_post, printed_recipient.particulars.post),
+        ("workplace", correction.corrected.changes_workplace, printed_recipient.particulars.address),
+        (
+            "printed_details",
+            correction.corrected.changes_printed_details,
+            printed_recipient.particulars.printed_details,
+        ),
     )
-    return {part: value for part, is_corrected, value in candidates if is_corrected}
+    return {field_name: value for field_name, is_corrected, value in correctable_fields if is_corrected}
 
 
 def list_acts_on_renumbering(decision: Decision) -> Iterator[AddressedAct]:
     """Yield the acts that give each nomination the corrected number, date and prize."""
-    facts = {
+    details = {
         "numbers_before": "; ".join(decision.numbers_before),
         "decided_on": get_decision_date(decision).isoformat(),
     }
-    act = _build_act_keyed_by_annulments(decision, NominationAct.NOTE_NUMBER, "", facts)
+    act = _build_act_keyed_by_annulments(decision, NominationAct.NOTE_NUMBER, reason="", details=details)
     act = replace(act, key=f"{act.key}:{len(decision.numbers_before)}")
     for recipient in decision.current_recipients:
-        yield recipient.nomination_id, replace(act, facts=facts | {"money": str(recipient.prize_vnd)})
+        yield recipient.nomination_id, replace(act, facts=details | {"money": str(recipient.prize_vnd)})
 
 
 def list_acts_on_strike(decision: Decision) -> Iterator[AddressedAct]:
@@ -143,17 +147,17 @@ def _address_to_all_recipients(decision: Decision, act: ListAct) -> Iterator[Add
 
 
 def _build_act_keyed_by_annulments(
-    decision: Decision, act: NominationAct, reason: str, facts: Mapping[str, str]
+    decision: Decision, act: NominationAct, reason: str, details: Mapping[str, str]
 ) -> ListAct:
     """Build an act that can recur after an annulment, with a new idempotency key each time."""
-    list_act = _build_nomination_act(decision, act, reason, facts)
+    list_act = _build_nomination_act(decision, act, reason, details)
     annulment_count = len(decision.annulled_entries)
     return replace(list_act, key=f"{list_act.key}:annulled-{annulment_count}") if annulment_count else list_act
 
 
 def _build_nomination_act(
-    decision: Decision, act: NominationAct, reason: str = "", facts: Mapping[str, str] | None = None
+    decision: Decision, act: NominationAct, reason: str = "", details: Mapping[str, str] | None = None
 ) -> ListAct:
     key = f"{decision.chain}:{act.value}"
-    number = decision.number
-    return ListAct(act, decision.chain, key, reason, facts=facts or {}, decision_number=number)
+    decision_number = decision.number
+    return ListAct(act, decision.chain, key, reason, facts=details or {}, decision_number=decision_number)

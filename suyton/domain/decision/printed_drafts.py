@@ -43,6 +43,7 @@ class PrintedName:
     name: str
     """The name with post and unit, as printed on the sheet."""
     merit: str
+    """The citation."""
     prize_vnd: int
 
 
@@ -77,9 +78,9 @@ def extract_print_content(draft: Decision) -> PrintContent:
         PrintedName(recipient.nomination_id, str(recipient.line), recipient.merit, recipient.prize_vnd)
         for recipient in draft.current_recipients
     )
-    day = draft.refers_to_day
-    grant = f"{draft.refers_to_number} ({day:%d/%m/%Y})" if day else ""
-    return PrintContent(draft.signer_id, draft.signer_name, names, grant)
+    grant_date = draft.refers_to_day
+    grant_citation = f"{draft.refers_to_number} ({grant_date:%d/%m/%Y})" if grant_date else ""
+    return PrintContent(draft.signer_id, draft.signer_name, names, grant_citation)
 
 
 def find_print(prints: Sequence[Print], version: int) -> Print | None:
@@ -109,49 +110,55 @@ class ChangedPart(StrEnum):
 @dataclass(frozen=True)
 class DraftChange:
     what: ChangedPart
+    """The kind of change."""
     name: str = ""
+    """The recipient as printed; empty if the change concerns the whole draft."""
     before: str = ""
     after: str = ""
 
 
-def list_changes_since_print(printed: PrintContent, current: PrintContent) -> Iterator[DraftChange]:
+def list_changes_since_print(printed_content: PrintContent, current_content: PrintContent) -> Iterator[DraftChange]:
     """List how a draft differs from its print. A draft can lose names but never gain one."""
-    if printed.signer_id != current.signer_id:
-        yield DraftChange(ChangedPart.SIGNER, "", printed.signer_name, current.signer_name)
-    if printed.grant and printed.grant != current.grant:
-        yield DraftChange(ChangedPart.GRANT, "", printed.grant, current.grant)
+    if printed_content.signer_id != current_content.signer_id:
+        yield DraftChange(ChangedPart.SIGNER, before=printed_content.signer_name, after=current_content.signer_name)
+    if printed_content.grant and printed_content.grant != current_content.grant:
+        yield DraftChange(ChangedPart.GRANT, before=printed_content.grant, after=current_content.grant)
 
-    current_names_by_id = {name.nomination_id: name for name in current.names}
-    for before in printed.names:
-        after = current_names_by_id.get(before.nomination_id)
-        if after is None:
-            yield DraftChange(ChangedPart.REMOVED, before.name)
+    current_names_by_id = {name.nomination_id: name for name in current_content.names}
+    for printed_name in printed_content.names:
+        current_name = current_names_by_id.get(printed_name.nomination_id)
+        if current_name is None:
+            yield DraftChange(ChangedPart.REMOVED, printed_name.name)
             continue
         for changed_part, old_value, new_value in (
-            (ChangedPart.NAME, before.name, after.name),
-            (ChangedPart.MERIT, before.merit, after.merit),
-            (ChangedPart.PRIZE, str(before.prize_vnd), str(after.prize_vnd)),
+            (ChangedPart.NAME, printed_name.name, current_name.name),
+            (ChangedPart.MERIT, printed_name.merit, current_name.merit),
+            (ChangedPart.PRIZE, str(printed_name.prize_vnd), str(current_name.prize_vnd)),
         ):
             if old_value != new_value:
-                yield DraftChange(changed_part, before.name, old_value, new_value)
+                yield DraftChange(changed_part, printed_name.name, old_value, new_value)
 
 
-def with_undeducted_prizes_as_printed(entered: Decision, printed: Print) -> Decision:
+def with_undeducted_prizes_as_printed(entered_decision: Decision, signed_print: Print) -> Decision:
     """Restore a recipient's full prize if the signed sheet shows it without the deduction for same-day titles."""
-    printed_prizes = {name.nomination_id: name.prize_vnd for name in printed.content.names}
+    printed_vnd_by_nomination_id = {name.nomination_id: name.prize_vnd for name in signed_print.content.names}
     recipients = []
-    for recipient in entered.recipients:
-        fully_paid_recipient = deduct_prize_already_paid(recipient, 0)
-        is_printed_in_full = printed_prizes.get(recipient.nomination_id) == fully_paid_recipient.prize_vnd
+    for recipient in entered_decision.recipients:
+        fully_paid_recipient = deduct_prize_already_paid(recipient, paid_vnd=0)
+        is_printed_in_full = printed_vnd_by_nomination_id.get(recipient.nomination_id) == fully_paid_recipient.prize_vnd
         recipients.append(fully_paid_recipient if is_printed_in_full else recipient)
-    return entered if tuple(recipients) == entered.recipients else with_recipients(entered, recipients)
+    return (
+        entered_decision
+        if tuple(recipients) == entered_decision.recipients
+        else with_recipients(entered_decision, recipients)
+    )
 
 
-def check_unchanged_since_print(printed: Print, current: PrintContent) -> None:
-    changes = list(list_changes_since_print(printed.content, current))
+def check_unchanged_since_print(signed_print: Print, current_content: PrintContent) -> None:
+    changes = list(list_changes_since_print(signed_print.content, current_content))
     if changes:
         raise errors.DraftChanged(
-            version=printed.version,
+            version=signed_print.version,
             changes=json.dumps([vars(change) for change in changes[:MAX_CHANGES_LISTED]], ensure_ascii=False),
             count=len(changes),
         )
@@ -162,19 +169,19 @@ def check_submission_before_answers(submission: Decision, nominations: Iterable[
     for case in nominations:
         is_answered = case.decision_id == submission.id and case.stage is not NominationStage.FORWARDED
         if case.is_decided_above and is_answered and case.decided_at and submission.dated_on:
-            day = to_local_date(case.decided_at)
-            if day < submission.dated_on:
-                raise errors.LetterDatedAfterItsAnswer(number=case.decision_number, day=day.isoformat())
+            answer_day = to_local_date(case.decided_at)
+            if answer_day < submission.dated_on:
+                raise errors.LetterDatedAfterItsAnswer(number=case.decision_number, day=answer_day.isoformat())
 
 
-def check_authority_at_print(assignment: Assignment, printed: Print, entered: Decision) -> None:
+def check_authority_at_print(assignment: Assignment, signed_print: Print, entered_decision: Decision) -> None:
     """Raise AuthorityEndedBeforePrint if a sheet dated on its day of printing was printed after the authority ended.
 
     The sheet shows only a date, and the signer's authority may have been revoked earlier on that day.
     """
-    has_ended = assignment.valid_to is not None and assignment.valid_to <= printed.printed_at
-    if has_ended and entered.dated_on == to_local_date(printed.printed_at):
-        raise errors.AuthorityEndedBeforePrint(signer=entered.signer_name, version=printed.version)
+    has_ended = assignment.valid_to is not None and assignment.valid_to <= signed_print.printed_at
+    if has_ended and entered_decision.dated_on == to_local_date(signed_print.printed_at):
+        raise errors.AuthorityEndedBeforePrint(signer=entered_decision.signer_name, version=signed_print.version)
 
 
 _QR_CODE = re.compile(rf"/verify/(?P<code>\w{{{LOOKUP_CODE_LENGTH}}})(?:#print-(?P<version>\d{{1,6}}))?$")
@@ -196,16 +203,18 @@ def read_print_version_from_qr(decision: Decision, qr_codes: Iterable[str]) -> i
     return int(own_matches[0]["version"] or 0) if own_matches else None
 
 
-def choose_print_version(entered_version: int | None, on_scan: int | None, prints: Sequence[Print]) -> int | None:
+def choose_print_version(
+    entered_version: int | None, version_on_scan: int | None, prints: Sequence[Print]
+) -> int | None:
     """Return the version of the print with which a signed sheet is compared; None means the last print.
 
     A sheet that shows no version may be any copy of the draft, so it is compared with the first print. Raises
     ScanOfOtherPrint if the clerk names one version and the scan shows another.
     """
-    if on_scan and entered_version and on_scan != entered_version:
-        raise errors.ScanOfOtherPrint(on_scan=on_scan, version=entered_version)
-    first_version = prints[0].version if prints and on_scan == 0 else None
-    return entered_version or on_scan or first_version
+    if version_on_scan and entered_version and version_on_scan != entered_version:
+        raise errors.ScanOfOtherPrint(on_scan=version_on_scan, version=entered_version)
+    first_version = prints[0].version if prints and version_on_scan == 0 else None
+    return entered_version or version_on_scan or first_version
 
 
 _DRAFT_FOOTER_TEXTS = ("Mã tra cứu", "Bản in số")
@@ -218,8 +227,11 @@ def check_scan_is_not_draft(decision: Decision, text: str, *, has_image: bool) -
     """
     if has_image:
         return
-    words = _casefold_and_remove_spaces(text)
-    if any(_casefold_and_remove_spaces(mark) in words for mark in (*_DRAFT_FOOTER_TEXTS, decision.signer_name)):
+    compact_text = _casefold_and_remove_spaces(text)
+    if any(
+        _casefold_and_remove_spaces(draft_text) in compact_text
+        for draft_text in (*_DRAFT_FOOTER_TEXTS, decision.signer_name)
+    ):
         raise errors.ScanIsDraft()
 
 

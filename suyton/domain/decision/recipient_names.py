@@ -20,15 +20,17 @@ def rename_recipients(
     names_by_id = {case.id: case.subject_name for case in cases_by_id.values() if case.subject_id}
     names_by_id |= record_names_by_id
 
-    current_recipients = []
+    renamed_recipients = []
     for recipient in recipients:
-        current = _set_recipient_unit_name(recipient, cases_by_id.get(recipient.nomination_id), units, day)
+        renamed_recipient = _set_recipient_unit_name(recipient, cases_by_id.get(recipient.nomination_id), units, day)
         if not recipient.struck:
-            current = replace(current, name=names_by_id.get(recipient.nomination_id) or recipient.name)
+            renamed_recipient = replace(
+                renamed_recipient, name=names_by_id.get(recipient.nomination_id) or recipient.name
+            )
         # A draft keeps its line, which an earlier release may have built otherwise, until a part of it changes.
-        is_renamed = (current.name, current.unit_name) != (recipient.name, recipient.unit_name)
-        current_recipients.append(current.with_updated_line() if is_renamed else current)
-    return tuple(current_recipients)
+        is_renamed = (renamed_recipient.name, renamed_recipient.unit_name) != (recipient.name, recipient.unit_name)
+        renamed_recipients.append(renamed_recipient.with_updated_line() if is_renamed else renamed_recipient)
+    return tuple(renamed_recipients)
 
 
 def _set_recipient_unit_name(

@@ -24,13 +24,13 @@ def sort_by_unit(nominations: Iterable[Nomination], units: UnitHistories, day: d
 
 def _list_bodies(nomination: Nomination, units: UnitHistories, day: date) -> list[str]:
     """List the bodies to which a nominee belongs, the largest first. A collective is itself the last."""
-    own_unit_id = nomination.home_unit_id or nomination.unit_id
-    unit_ids = reversed([own_unit_id, *list_ancestor_ids(units, own_unit_id)])
-    unit_names = ",".join(units.get_printed_name(unit_id, day) for unit_id in unit_ids)
+    nominee_unit_id = nomination.home_unit_id or nomination.unit_id
+    unit_ids = reversed([nominee_unit_id, *list_ancestor_ids(units, nominee_unit_id)])
+    joined_unit_names = ",".join(units.get_printed_name(unit_id, day) for unit_id in unit_ids)
 
-    typed_names = nomination.particulars.address
+    joined_workplace_names = nomination.particulars.address
     if nomination.subject_kind not in NON_UNIT_SUBJECT_KINDS:
-        typed_names = f"{strip_collective_words(nomination.subject_name)},{typed_names}"
+        joined_workplace_names = f"{strip_collective_words(nomination.subject_name)},{joined_workplace_names}"
 
     # A unit's name is split too, so that it matches its typed form if it has a comma.
-    return [*unit_names.split(","), *reversed(typed_names.split(","))]
+    return [*joined_unit_names.split(","), *reversed(joined_workplace_names.split(","))]

@@ -19,18 +19,18 @@ SUPERSEDING_TAGS = (ENTRY_CORRECTED, ENTRY_ANNULLED)
 """Audit tags that supersede every earlier signature entry of the decision."""
 
 
-def read_recorded_signature(entry: Entry, chain: Iterable[Entry], signer_id: str = "") -> RecordedSignature:
+def read_recorded_signature(entry: Entry, decision_entries: Iterable[Entry], signer_id: str = "") -> RecordedSignature:
     """Read the signature in an audit entry, and whether it was later corrected or annulled.
 
     ``signer_id`` is the decision's current signer. It replaces the id that older entries lack.
     """
-    later_tags = [later_entry.tag for later_entry in _list_superseding_entries(entry, chain)]
+    later_tags = [later_entry.tag for later_entry in _list_superseding_entries(entry, decision_entries)]
     status = SignatureStatus.CORRECTED if later_tags else SignatureStatus.CURRENT
     if ENTRY_ANNULLED in later_tags:
         status = SignatureStatus.ANNULLED
 
-    facts = entry.facts
-    capacity = facts.get("capacity", "")
+    details = entry.facts
+    capacity = details.get("capacity", "")
     signature = RecordedSignature(
         name=entry.account_name,
         account_id=entry.account_id,
@@ -42,25 +42,27 @@ def read_recorded_signature(entry: Entry, chain: Iterable[Entry], signer_id: str
         return signature
     return replace(
         signature,
-        name=facts.get("signer", ""),
-        account_id=facts.get("signer_id", "" if later_tags else signer_id),
+        name=details.get("signer", ""),
+        account_id=details.get("signer_id", "" if later_tags else signer_id),
         entered_by=entry.account_name,
-        dated_on=date.fromisoformat(facts["dated_on"]) if "dated_on" in facts else None,
+        dated_on=date.fromisoformat(details["dated_on"]) if "dated_on" in details else None,
     )
 
 
-def find_last_signature_correction(entry: Entry, chain: Iterable[Entry]) -> Entry:
+def find_last_signature_correction(entry: Entry, decision_entries: Iterable[Entry]) -> Entry:
     """Return the last correction of a signature entry, or the entry itself if it has none."""
     corrections = (
-        later_entry for later_entry in _list_superseding_entries(entry, chain) if later_entry.tag == ENTRY_CORRECTED
+        later_entry
+        for later_entry in _list_superseding_entries(entry, decision_entries)
+        if later_entry.tag == ENTRY_CORRECTED
     )
     return [entry, *corrections][-1]
 
 
-def _list_superseding_entries(entry: Entry, chain: Iterable[Entry]) -> Iterator[Entry]:
+def _list_superseding_entries(entry: Entry, decision_entries: Iterable[Entry]) -> Iterator[Entry]:
     """Yield the later corrections of an audit entry, up to and including its annulment."""
     is_later = False
-    for chain_entry in chain:
+    for chain_entry in decision_entries:
         if is_later and chain_entry.tag in SUPERSEDING_TAGS:
             yield chain_entry
             if chain_entry.tag == ENTRY_ANNULLED:

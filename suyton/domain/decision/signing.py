@@ -67,8 +67,11 @@ class BatchItem:
 
     decision_id: str
     standing: ItemStanding = ItemStanding.WAITING
+    """The status of this decision in the batch."""
     error: str = ""
+    """The error code."""
     facts: Mapping[str, str] = field(default_factory=dict)
+    """The values of the error message's placeholders."""
 
 
 @dataclass(frozen=True)
@@ -143,8 +146,8 @@ def mark_decision_failed_in_batch(
     batch: SigningBatch, decision_id: str, error: errors.DomainError, at: datetime
 ) -> SigningBatch:
     """Mark a decision as failed, and end the batch if the error is in ``BATCH_FATAL_ERRORS``."""
-    item = BatchItem(decision_id, ItemStanding.FAILED, error.code, error.facts)
-    after = _replace_batch_item(batch, item, at)
+    updated_item = BatchItem(decision_id, ItemStanding.FAILED, error.code, error.facts)
+    after = _replace_batch_item(batch, updated_item, at)
     return end_batch(after, at) if isinstance(error, BATCH_FATAL_ERRORS) else after
 
 
@@ -157,8 +160,10 @@ def end_batch(batch: SigningBatch, at: datetime) -> SigningBatch:
     return batch if batch.ended_at is not None else replace(batch, beat_at=at, ended_at=at)
 
 
-def _replace_batch_item(batch: SigningBatch, item: BatchItem, at: datetime) -> SigningBatch:
-    items = tuple(item if old_item.decision_id == item.decision_id else old_item for old_item in batch.items)
+def _replace_batch_item(batch: SigningBatch, updated_item: BatchItem, at: datetime) -> SigningBatch:
+    items = tuple(
+        updated_item if old_item.decision_id == updated_item.decision_id else old_item for old_item in batch.items
+    )
     return replace(batch, items=items, beat_at=at)
 
 
@@ -169,6 +174,7 @@ class SignatureFacts:
     field: str
     """``Signature`` for the person, ``Seal`` for the office. Other tools may use any name."""
     subject: str
+    """The distinguished name of the certificate's owner."""
     fingerprint: str
     intact: bool
     """Whether the signed bytes are unchanged (the digest matches)."""
@@ -212,29 +218,32 @@ class OpenedPaper:
     """A record that a person has read the paper of a decision that awaits them."""
 
     words: str
-    """Hash of the content that was read. If the content changes, the paper is unread again."""
+    """The content hash of what was read. If the content changes, the paper is unread again."""
     is_left: bool = False
     """Whether the reader has put the decision aside, so that it is not signed with the others."""
     sha256: str = ""
     """SHA-256 hash of the file that was read."""
 
-    def is_of(self, prepared: Decision) -> bool:
+    def is_of(self, prepared_decision: Decision) -> bool:
         """Return whether this is a reading of the prepared file, or of all its words and prizes."""
-        is_same_file = prepared.paper is not None and prepared.paper.sha256 == self.sha256
-        return is_same_file or self.words == hash_decision_content(prepared)
+        is_same_file = prepared_decision.paper is not None and prepared_decision.paper.sha256 == self.sha256
+        return is_same_file or self.words == hash_decision_content(prepared_decision)
 
-    def check_same_file_as_read(self, prepared: Decision) -> None:
+    def check_same_file_as_read(self, prepared_decision: Decision) -> None:
         """Raise ChangedSinceReading unless the file to be signed is exactly the file that the signer read.
 
         Since the reading, a unit may have been renamed, the base wage raised or a template changed.
         """
-        if self.sha256 and prepared.paper and self.sha256 != prepared.paper.sha256:
-            raise errors.ChangedSinceReading(title=prepared.title)
+        if self.sha256 and prepared_decision.paper and self.sha256 != prepared_decision.paper.sha256:
+            raise errors.ChangedSinceReading(title=prepared_decision.title)
 
 
 def hash_decision_content(decision: Decision) -> str:
-    """Return the SHA-256 hash of a decision's content: names, merits, prizes and terms."""
-    recipients = [
+    """Return the SHA-256 hash of a decision's content: names, citations, prizes and terms.
+
+    The corrected details are appended only if there are any, so that the stored hashes of other decisions stay valid.
+    """
+    recipient_values = [
         (
             recipient.nomination_id,
             str(recipient.line),
@@ -249,8 +258,17 @@ def hash_decision_content(decision: Decision) -> str:
         recipient.corrected for recipient in decision.current_recipients if recipient.corrected != NO_CORRECTIONS
     ]
     workplaces = [correction.workplace for correction in corrections if correction.changes_workplace]
-    details = [correction.printed_details for correction in corrections if correction.changes_printed_details]
+    printed_details = [correction.printed_details for correction in corrections if correction.changes_printed_details]
     content = repr(
-        (decision.kind.value, decision.award_id, decision.title, recipients, terms, *corrections, *workplaces, *details)
+        (
+            decision.kind.value,
+            decision.award_id,
+            decision.title,
+            recipient_values,
+            terms,
+            *corrections,
+            *workplaces,
+            *printed_details,
+        )
     )
     return hash_text(content)

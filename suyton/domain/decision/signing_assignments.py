@@ -264,41 +264,41 @@ def revoke_assignment(
 
 
 def revoke_overlapping_assignments(
-    revoked: Assignment, others: Iterable[Assignment], act: Act
+    revoked_assignment: Assignment, other_assignments: Iterable[Assignment], act: Act
 ) -> list[Step[Assignment]]:
     """Revoke the signer's other assignments that overlap the remaining period of the revoked assignment.
 
     An assignment that is in force now is kept if the revoked one had not begun yet.
     """
-    start = max(revoked.valid_from, act.at)
-    end = revoked.valid_to
+    period_start = max(revoked_assignment.valid_from, act.at)
+    period_end = revoked_assignment.valid_to
     steps = []
-    for assignment in others:
-        ends_after_start = assignment.valid_to is None or assignment.valid_to > max(start, assignment.valid_from)
-        begins_before_end = end is None or assignment.valid_from < end
-        stays_in_force = assignment.is_live(act.at) and not revoked.is_live(act.at)
+    for assignment in other_assignments:
+        ends_after_start = assignment.valid_to is None or assignment.valid_to > max(period_start, assignment.valid_from)
+        begins_before_end = period_end is None or assignment.valid_from < period_end
+        stays_in_force = assignment.is_live(act.at) and not revoked_assignment.is_live(act.at)
         if ends_after_start and begins_before_end and not stays_in_force:
             steps.append(revoke_assignment(assignment, act))
     return steps
 
 
 def _build_assignment_step(
-    after: Assignment, permission: Permit[AssignmentAct, AssignmentStage], act: Act, stage: AssignmentStage
+    after: Assignment, permission: Permit[AssignmentAct, AssignmentStage], act: Act, stage_before: AssignmentStage
 ) -> Step[Assignment]:
-    facts = {
+    details = {
         "signer": after.signer_id,
         "valid_from": after.valid_from.isoformat(),
         "valid_to": "" if after.valid_to is None else after.valid_to.isoformat(),
     }
     if after.paper:
-        facts |= {"number": after.paper.number, "dated_on": after.paper.decided_on.isoformat()}
+        details |= {"number": after.paper.number, "dated_on": after.paper.decided_on.isoformat()}
 
     entry = build_audit_entry(
         permission,
         act,
         chain=assignment_chain_id(after.id),
-        stage_from=stage,
-        stage_to=permission.transition.to or stage,
-        facts=facts,
+        stage_from=stage_before,
+        stage_to=permission.transition.to or stage_before,
+        facts=details,
     )
     return Step(after, entry)

@@ -37,8 +37,8 @@ def find_earliest_signing_day(history: DraftHistory) -> EarliestDay:
     if history.grant:
         earliest = EarliestDay(get_decision_date(history.grant), "grant")
     else:
-        days = (find_last_vote_or_appraisal(entries) or draft_day for entries in history.entries_per_case)
-        earliest = max(days, default=draft_day)
+        case_days = (find_last_vote_or_appraisal(entries) or draft_day for entries in history.entries_per_case)
+        earliest = max(case_days, default=draft_day)
     return earliest if earliest.day <= history.drafted_on else draft_day
 
 
@@ -60,6 +60,6 @@ def check_signing_date_order(day: date, history: DraftHistory, later_decisions: 
             variant=earliest.cause,
         )
 
-    for change in later_decisions:
-        if change.dated_on is not None and change.dated_on < day:
-            raise errors.DayAfterChange(number=change.number, day=change.dated_on.isoformat())
+    for later_decision in later_decisions:
+        if later_decision.dated_on is not None and later_decision.dated_on < day:
+            raise errors.DayAfterChange(number=later_decision.number, day=later_decision.dated_on.isoformat())

@@ -13,12 +13,12 @@ CONTENT_CHANGED_FACT = "content_changed"
 _PDF_TAGS = frozenset(row.tag for row in PROCEDURE.transitions if row.act in {DecisionAct.PREPARE, DecisionAct.FILL})
 
 
-def does_preparation_change_content(draft: Decision, prepared: Decision) -> bool:
-    if draft.paper and prepared.paper:
-        return draft.paper.sha256 != prepared.paper.sha256
+def does_preparation_change_content(draft: Decision, prepared_draft: Decision) -> bool:
+    if draft.paper and prepared_draft.paper:
+        return draft.paper.sha256 != prepared_draft.paper.sha256
 
     # A draft has no prizes until it is prepared, but they follow from its base wage and the deductions.
-    return _list_words_and_deductions(draft) != _list_words_and_deductions(prepared)
+    return _list_words_and_deductions(draft) != _list_words_and_deductions(prepared_draft)
 
 
 def _list_words_and_deductions(decision: Decision) -> list[object]:
@@ -28,15 +28,15 @@ def _list_words_and_deductions(decision: Decision) -> list[object]:
     return values
 
 
-def check_unchanged_since(expected_revision: int, entries: Sequence[Entry], own_keys: Collection[str]) -> None:
+def check_unchanged_since(expected_revision: int, entries: Sequence[Entry], request_act_keys: Collection[str]) -> None:
     """Raise CaseChanged if any act after this revision did more than render the same content as a PDF.
 
-    ``entries`` are all audit entries of the decision, and ``own_keys`` name the request's own earlier steps.
+    ``entries`` are all audit entries of the decision, and ``request_act_keys`` name the request's own earlier steps.
     """
     if expected_revision > len(entries):
         raise CaseChanged(variant="decision")
 
     for entry in entries[expected_revision:]:
         is_same_content = entry.tag in _PDF_TAGS and CONTENT_CHANGED_FACT not in entry.facts
-        if not is_same_content and entry.key not in own_keys:
+        if not is_same_content and entry.key not in request_act_keys:
             raise CaseChanged(variant="decision")

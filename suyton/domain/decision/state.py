@@ -64,8 +64,11 @@ class CorrectedDetails:
     """Corrections to a recipient's details other than the name. Empty fields stay unchanged."""
 
     post: Line = ""
+    """The job title."""
     unit: Line = ""
+    """The name of the proposing unit."""
     merit: str = ""
+    """The citation."""
     # Not in the repr, from which the hash of a draft that its signer has read is made.
     erase: tuple[ErasableDetail, ...] = field(default=(), repr=False, metadata=HASHED_IF_SET)
     """The fields to empty, unless they are given a new value."""
@@ -99,6 +102,7 @@ class Recipient:
     unit_name: str
     """The unit's name as proposed; once the decision is signed, its name on the day of signing."""
     struck: str = ""
+    """The reason why the recipient was removed before signing; empty if it was not."""
     name_at_achievement: str = ""
     """The unit's name when the achievement ended, if it differs from ``unit_name``."""
     struck_by_signer: bool = False
@@ -119,9 +123,11 @@ class Recipient:
     golden_number: int = 0
     """The golden-book number; 0 until numbering, and in older decisions, whose certificates count from 1."""
     particulars: Particulars = field(default_factory=Particulars)
+    """The nominee's details that papers print besides the name."""
     place: int = 0
-    """For a namesake in a correction or cancellation: the position among the recipients of the same
-    kind in the original decision. Otherwise 0.
+    """The position of a namesake among the recipients of the same kind in the original decision.
+
+    Only a correction or cancellation has it; otherwise it is 0.
     """
     is_outsider: bool = False
     """Whether the recipient is known not to belong to the proposing unit; False in older decisions."""
@@ -139,6 +145,7 @@ class Recipient:
 
     @property
     def line(self) -> RecipientLine:
+        """The recipient's name, post and unit as the decision prints them."""
         if self.printed_line:
             return self.printed_line
         details = self.particulars.format_older_details(self.unit_name, self.name) if self.name else ""
@@ -146,6 +153,7 @@ class Recipient:
 
     @property
     def details(self) -> str:
+        """The post and the workplace or address, which the decision prints after the name."""
         return self.line.details
 
     def with_updated_line(self, *, omits_unit: bool = False) -> "Recipient":
@@ -212,6 +220,7 @@ class Decision:
     """``chairman``, or ``for_the_chairman`` (KT. CHỦ TỊCH)."""
     assignment_id: str = ""
     reason: str = ""
+    """Why the draft was sent back, taken back or has lapsed."""
     revision: int = 0
     signer_role: Role = Role.VICE_CHAIRMAN
     """VICE_CHAIRMAN, or CHAIRMAN if the draft was sent to the Chairman himself."""
@@ -222,6 +231,7 @@ class Decision:
     explanation: str = ""
     """Why an issued decision is corrected or cancelled."""
     ground: CancellationGround | None = None
+    """The legal reason for a cancellation."""
     exchange_due_at: datetime | None = None
     """The deadline to exchange corrected artefacts; None if the rule pack sets none."""
     is_title: bool = False
@@ -334,8 +344,8 @@ def build_role_scopes(decision: Decision) -> Scopes:
         Role.VICE_CHAIRMAN: decision.province_id,
         Role.RECORDS_CLERK: decision.province_id,
     }
-    if step := decision.pending_review:
-        role_scopes[Role.DRAFT_REVIEWER] = step.body_id
+    if review_step := decision.pending_review:
+        role_scopes[Role.DRAFT_REVIEWER] = review_step.body_id
     return role_scopes
 
 

@@ -36,8 +36,8 @@ def list_signing_task_names(signing_methods: AllowedSigningMethods) -> tuple[str
 
 def list_open_tasks(
     decision: Decision,
-    signer: SignerAuthority = SignerAuthority.READY,
-    methods: AllowedSigningMethods = AllowedSigningMethods(),
+    signer_authority: SignerAuthority = SignerAuthority.READY,
+    signing_methods: AllowedSigningMethods = AllowedSigningMethods(),
 ) -> tuple[Task, ...]:
     """List the open tasks of a decision.
 
@@ -46,10 +46,10 @@ def list_open_tasks(
     reassigning the draft.
     """
 
-    def make_task(act: str, role: Role, scope_id: str, account_id: str = "") -> Task:
+    def make_task(act_name: str, role: Role, scope_id: str, account_id: str = "") -> Task:
         return Task(
             subject=decision.chain,
-            act=str(act),
+            act=str(act_name),
             role=role,
             scope_id=scope_id,
             since=decision.stage_since,
@@ -64,16 +64,16 @@ def list_open_tasks(
         return (make_task(DecisionAct.ISSUE, Role.RECORDS_CLERK, decision.province_id),)
     if decision.stage is not DecisionStage.IN_SIGNING:
         return ()
-    if step := decision.pending_review:
-        return (make_task(DecisionAct.CLEAR, Role.DRAFT_REVIEWER, step.body_id),)
+    if review_step := decision.pending_review:
+        return (make_task(DecisionAct.CLEAR, Role.DRAFT_REVIEWER, review_step.body_id),)
 
-    signer_act, *clerk_acts = list_signing_task_names(methods)
+    signer_act, *clerk_acts = list_signing_task_names(signing_methods)
     signing_tasks = (
         make_task(signer_act, decision.signer_role, decision.province_id, decision.signer_id),
-        *(make_task(act, Role.RECORDS_CLERK, decision.province_id) for act in clerk_acts),
+        *(make_task(act_name, Role.RECORDS_CLERK, decision.province_id) for act_name in clerk_acts),
     )
     reassignment_task = make_task(DecisionAct.REASSIGN, Role.STANDING_OFFICER, decision.standing_body_id)
-    match signer:
+    match signer_authority:
         case SignerAuthority.READY:
             return signing_tasks
         case SignerAuthority.UNASSIGNED:
@@ -89,13 +89,15 @@ def list_review_tasks(draft: Decision, reviewers: Collection[Author]) -> tuple[T
     gets a task instead.
     """
     (body_task,) = list_open_tasks(draft)
-    free_reviewers = [reviewer for reviewer in reviewers if not draft.review.find_conflict(reviewer, draft.signer_id)]
+    eligible_reviewers = [
+        reviewer for reviewer in reviewers if not draft.review.find_conflict(reviewer, draft.signer_id)
+    ]
     absent_ids = {reviewer.in_place_of for reviewer in reviewers}
-    if all(reviewer.account_id in absent_ids for reviewer in free_reviewers):
+    if all(reviewer.account_id in absent_ids for reviewer in eligible_reviewers):
         return (build_take_back_task(draft),)
-    if len(free_reviewers) == len(reviewers):
+    if len(eligible_reviewers) == len(reviewers):
         return (body_task,)
-    account_ids = sorted({reviewer.account_id for reviewer in free_reviewers})
+    account_ids = sorted({reviewer.account_id for reviewer in eligible_reviewers})
     return tuple(replace(body_task, account_id=account_id) for account_id in account_ids)
 
 
@@ -112,37 +114,37 @@ def build_take_back_task(draft: Decision) -> Task:
     )
 
 
-def list_obsolete_draft_tasks(change: Decision) -> tuple[Task, ...]:
+def list_obsolete_draft_tasks(amendment: Decision) -> tuple[Task, ...]:
     """List the task for a correction or cancellation that cannot be issued: release its number, or send it back."""
-    if change.pending_review:
-        return (build_take_back_task(change),)
+    if amendment.pending_review:
+        return (build_take_back_task(amendment),)
 
-    if change.stage is DecisionStage.NUMBERED:
+    if amendment.stage is DecisionStage.NUMBERED:
         act = DecisionAct.RELEASE_NUMBER
         role = Role.RECORDS_CLERK
         account_id = ""
     else:
         act = DecisionAct.SEND_BACK
-        role = change.signer_role
-        account_id = change.signer_id
+        role = amendment.signer_role
+        account_id = amendment.signer_id
 
     return (
         Task(
-            subject=change.chain,
+            subject=amendment.chain,
             act=act.value,
             role=role,
-            scope_id=change.province_id,
-            since=change.stage_since,
+            scope_id=amendment.province_id,
+            since=amendment.stage_since,
             until=None,
             account_id=account_id,
-            title=change.title,
+            title=amendment.title,
         ),
     )
 
 
 def _list_annulment_tasks(decision: Decision, request: AnnulmentRequest) -> tuple[Task, ...]:
     """List an annulment task for the signer, and one for the Chairman in case the signer has left office."""
-    assignees = {decision.signer_role: decision.signer_id, Role.CHAIRMAN: ""}
+    account_ids_by_role = {decision.signer_role: decision.signer_id, Role.CHAIRMAN: ""}
     return tuple(
         Task(
             subject=decision.chain,
@@ -154,5 +156,5 @@ def _list_annulment_tasks(decision: Decision, request: AnnulmentRequest) -> tupl
             account_id=account_id,
             title=decision.title,
         )
-        for role, account_id in assignees.items()
+        for role, account_id in account_ids_by_role.items()
     )

@@ -34,18 +34,23 @@ def list_source_chains(case: Nomination, entries: Iterable[Entry]) -> list[str]:
 
 
 def list_earlier_acts(
-    case: Nomination, own: Sequence[Entry], sources: Mapping[str, Sequence[Entry]], candidates: Sequence[Candidate]
+    case: Nomination,
+    case_entries: Sequence[Entry],
+    list_entries_by_chain: Mapping[str, Sequence[Entry]],
+    candidates: Sequence[Candidate],
 ) -> Iterator[UnusualFact]:
     """Yield earlier signers' reasons for dropping the case, corrections of its bloc's scores, and a casting vote.
 
-    ``own`` are the case's audit entries, and ``sources`` those of its round, sitting and drafts, by chain. A casting
+    ``case_entries`` are the case's audit entries, and ``list_entries_by_chain`` those of its round, sitting and drafts, by chain. A casting
     vote lists its winners by the names that they had as ``candidates``, which may have been corrected since.
     """
     ballot_names = [candidate.unit_name for candidate in candidates if candidate.nomination_id == case.id]
-    drafts_and_reasons = {(entry.facts.get("source"), entry.reason) for entry in own if entry.tag in LEFT_DRAFT_TAGS}
+    drafts_and_reasons = {
+        (entry.facts.get("source"), entry.reason) for entry in case_entries if entry.tag in LEFT_DRAFT_TAGS
+    }
     source_entries: list[Entry] = []
-    for chain in list_source_chains(case, own):
-        source_entries.extend(sources.get(chain, ()))
+    for chain in list_source_chains(case, case_entries):
+        source_entries.extend(list_entries_by_chain.get(chain, ()))
 
     is_nominee_the_unit = not case.subject_id
     for entry in source_entries:

@@ -58,9 +58,9 @@ class Repeat:
 
 def map_reservations(case: Nomination) -> dict[Repeated, Reservation]:
     return {
-        Repeated(reservation.what): reservation
+        Repeated(reservation.kind): reservation
         for reservation in list_reserved_achievements(case)
-        if reservation.what in RESERVED
+        if reservation.kind in RESERVED
     }
 
 

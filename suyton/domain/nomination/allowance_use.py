@@ -47,6 +47,7 @@ class AllowanceClaim:
     id: str
     province_id: str
     pack_id: str
+    """The id of the edition of the rule pack."""
     pack_sha256: str
     award_id: str
     year: int
@@ -57,6 +58,7 @@ class AllowanceClaim:
     bloc_id: str
     sitting_id: str
     subject_id: str
+    """The id of the nominee's record; empty if the proposing unit is the nominee."""
     subject_kind: SubjectKind
     ground_id: str
     stage: NominationStage
@@ -98,8 +100,10 @@ class Pool:
 
     def includes(self, claim: AllowanceClaim) -> bool:
         """Return whether the case matches the filter, whatever its award and stage."""
-        names = ("province_id", "year", "movement_id", "unit_id", "round_id", "sitting_id")
-        return all(getattr(self, name) in {"", 0, getattr(claim, name)} for name in names)
+        filter_field_names = ("province_id", "year", "movement_id", "unit_id", "round_id", "sitting_id")
+        return all(
+            getattr(self, field_name) in {"", 0, getattr(claim, field_name)} for field_name in filter_field_names
+        )
 
     @property
     def counts_outside_awards(self) -> bool:
@@ -111,9 +115,11 @@ class Pool:
 
     def is_held_by(self, claim: AllowanceClaim) -> bool:
         """Return whether the case counts against this allowance now."""
-        rule = self.allowance
-        is_counted = claim.award_id == rule.award_id and rule.counts(claim.kind, claim.subject_kind, claim.ground_id)
-        return is_counted and self.includes(claim) and claim.has_reached(rule.milestone)
+        allowance = self.allowance
+        is_counted = claim.award_id == allowance.award_id and allowance.counts(
+            claim.kind, claim.subject_kind, claim.ground_id
+        )
+        return is_counted and self.includes(claim) and claim.has_reached(allowance.milestone)
 
 
 def find_pool(allowance: Allowance, claim: AllowanceClaim) -> Pool | None:
@@ -137,19 +143,19 @@ def find_pool(allowance: Allowance, claim: AllowanceClaim) -> Pool | None:
 def count_award_nominees(
     allowance: Allowance,
     claims: Collection[AllowanceClaim],
-    holder_ids: Collection[str] = (),
-    person_ids: Mapping[str, str] | None = None,
+    outside_holder_record_ids: Collection[str] = (),
+    person_ids_by_record_id: Mapping[str, str] | None = None,
     *,
-    at_most: bool = False,
+    is_upper_bound: bool = False,
 ) -> int:
     """Count the nominees that are the base of an ``award_nominees`` percentage or fraction.
 
-    With ``at_most``, return an upper bound that excludes no case. ``holder_ids`` are the records that have one of
-    the allowance's two awards without a case in this service. Records that ``person_ids`` maps to one id count
+    With ``is_upper_bound``, return an upper bound that excludes no case. ``outside_holder_record_ids`` are the records that have one of
+    the allowance's two awards without a case in this service. Records that ``person_ids_by_record_id`` maps to one id count
     once.
     """
-    live_claims = [claim for claim in claims if at_most or claim.has_reached(Milestone.PROPOSAL)]
-    excepted_ground_id = "" if at_most else allowance.except_ground
+    live_claims = [claim for claim in claims if is_upper_bound or claim.has_reached(Milestone.PROPOSAL)]
+    excepted_ground_id = "" if is_upper_bound else allowance.except_ground
     excepted_claims = (
         claim
         for claim in live_claims
@@ -157,17 +163,18 @@ def count_award_nominees(
     )
 
     def find_people(record_ids: Iterable[str]) -> set[str]:
-        return {(person_ids or {}).get(record_id, record_id) for record_id in record_ids}
+        return {(person_ids_by_record_id or {}).get(record_id, record_id) for record_id in record_ids}
 
-    nominee_ids = find_people((*holder_ids, *(claim.nominee_id for claim in live_claims)))
-    excepted_ids = find_people(claim.nominee_id for claim in excepted_claims)
-    return len(nominee_ids - excepted_ids)
+    nominee_person_ids = find_people((*outside_holder_record_ids, *(claim.nominee_id for claim in live_claims)))
+    excepted_person_ids = find_people(claim.nominee_id for claim in excepted_claims)
+    return len(nominee_person_ids - excepted_person_ids)
 
 
 @dataclass(frozen=True)
 class AllowanceUse:
     pool: Pool
     size: int
+    """The number of quota places that the allowance has."""
     holder_ids: tuple[str, ...]
     """The cases that hold a place. If there are too many, in the order in which they took it."""
     taken_outside: int = 0
@@ -175,6 +182,7 @@ class AllowanceUse:
 
     @property
     def used(self) -> int:
+        """The number of quota places that are taken."""
         return self.taken_outside + len(self.holder_ids)
 
     @cached_property
@@ -210,26 +218,35 @@ def is_excess_justified(allowance: Allowance, case: Nomination) -> bool:
     return reason.is_from_standing_body or allowance.milestone is Milestone.PROPOSAL
 
 
-def check_within_allowances(case: Nomination, uses: Iterable[AllowanceUse]) -> None:
+def check_within_allowances(case: Nomination, allowance_uses: Iterable[AllowanceUse]) -> None:
     """Raise AllowanceUsedUp or AllowanceReasonNeeded if the case exceeds an allowance without a valid reason."""
-    binding_uses = (use for use in uses if use.pool.allowance.is_binding)
+    binding_uses = (allowance_use for allowance_use in allowance_uses if allowance_use.pool.allowance.is_binding)
     unjustified_uses = [
-        use
-        for use in binding_uses
-        if use.lacks_place_for(case.id) and not is_excess_justified(use.pool.allowance, case)
+        allowance_use
+        for allowance_use in binding_uses
+        if allowance_use.lacks_place_for(case.id) and not is_excess_justified(allowance_use.pool.allowance, case)
     ]
 
     # Only the first is raised, so an excess that no reason can justify comes first.
-    for use in sorted(unjustified_uses, key=lambda use: not is_excess_refused(use.pool.allowance, case)):
-        allowance = use.pool.allowance
-        used_by_others = use.used - 1 if case.id in use.holder_ids else use.used
-        name = case.honoured_name
+    for allowance_use in sorted(
+        unjustified_uses, key=lambda allowance_use: not is_excess_refused(allowance_use.pool.allowance, case)
+    ):
+        allowance = allowance_use.pool.allowance
+        other_case_count = allowance_use.used - 1 if case.id in allowance_use.holder_ids else allowance_use.used
+        nominee_name = case.honoured_name
         scope = allowance.per.value
-        source = allowance.source
+        legal_source = allowance.source
         if is_excess_refused(allowance, case):
-            raise AllowanceUsedUp(name=name, used=used_by_others, size=use.size, per=scope, source=source)
+            raise AllowanceUsedUp(
+                name=nominee_name, used=other_case_count, size=allowance_use.size, per=scope, source=legal_source
+            )
         raise AllowanceReasonNeeded(
-            name=name, used=used_by_others, size=use.size, per=scope, source=source, milestone=allowance.milestone.value
+            name=nominee_name,
+            used=other_case_count,
+            size=allowance_use.size,
+            per=scope,
+            source=legal_source,
+            milestone=allowance.milestone.value,
         )
 
 
@@ -240,7 +257,10 @@ _COMPLAINT_ANSWER_TAGS = list_audit_tags(NominationAct.ANSWER_COMPLAINT)
 
 
 def list_pools_to_check(before: Nomination | None, step: Step[Nomination], pools: Sequence[Pool]) -> Iterator[Pool]:
-    """Yield the `Pool` of each allowance that must be checked before a user's act on the case is accepted."""
+    """Yield the `Pool` of each allowance that must be checked before a user's act on the case is accepted.
+
+    ``before`` is the case before the act; None for a first proposal.
+    """
     if step.entry.tag in _COMPLAINT_ANSWER_TAGS:
         return  # the case needs its place when it next passes appraisal, or is put on a decision
 

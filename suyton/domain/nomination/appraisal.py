@@ -37,7 +37,7 @@ class EvidenceQuestion:
     """A query for the recorded evidence on one nomination's claim."""
 
     subject: Subject
-    """The subject as the nomination names it. One without a record is judged on an empty record."""
+    """The nominee as the nomination names it. One without a record is judged on an empty record."""
     nomination_id: str
     round_id: str = ""
     achievement_id: str = ""
@@ -107,11 +107,11 @@ def judge_nomination_eligibility(
     nomination: Nomination, evidence: Evidence, rulebook: Rulebook, at: datetime
 ) -> Judgement:
     claim = build_eligibility_check_input(nomination, evidence.leads_bloc, at)
-    passed_count = sum(stage in RESERVING_STAGES for stage in evidence.parallel_stages)
+    appraised_case_count = sum(stage in RESERVING_STAGES for stage in evidence.parallel_stages)
     claim = replace(
         claim,
-        open_cases=len(evidence.parallel_stages) - passed_count,
-        passed_cases=passed_count,
+        open_cases=len(evidence.parallel_stages) - appraised_case_count,
+        passed_cases=appraised_case_count,
         is_namesake_rewarded=evidence.is_namesake_rewarded,
         is_held_by_namesake=claim.award_id in evidence.namesake_awards,
     )
@@ -119,8 +119,8 @@ def judge_nomination_eligibility(
     verdict = judge_eligibility(evidence.record, claim, rulebook)
     if evidence.is_partial:
         hidden_finding = _build_hidden_record_finding(nomination, rulebook, "record.partly_hidden")
-        answer = combine_answers_with_and((verdict.answer, hidden_finding.answer))
-        verdict = replace(verdict, answer=answer, findings=(hidden_finding, *verdict.findings))
+        combined_answer = combine_answers_with_and((verdict.answer, hidden_finding.answer))
+        verdict = replace(verdict, answer=combined_answer, findings=(hidden_finding, *verdict.findings))
     return Judgement(verdict, evidence)
 
 
@@ -165,8 +165,8 @@ def check_eligible_to_pass_appraisal(verdict: Verdict, rulebook: Rulebook, reaso
         if unproven_findings and rulebook.unproven is Unproven.REFUSE:
             raise errors.EligibilityUnproven(findings=findings_to_json(unproven_findings))
         if not reason_for_passing:
-            variant = {} if unproven_findings else {"variant": NAMESAKE}
-            raise errors.PassUnexplained(findings=findings_json, open=str(len(open_findings)), **variant)
+            variant_params = {} if unproven_findings else {"variant": NAMESAKE}
+            raise errors.PassUnexplained(findings=findings_json, open=str(len(open_findings)), **variant_params)
 
 
 def list_unproven_conditions(verdict: Verdict) -> list[Finding]:
@@ -189,16 +189,16 @@ VERDICT_FACTS = frozenset({"verdict", "verdict_ground", "open_questions", "let_p
 """The audit facts that tell what stands on the nominee's record."""
 
 
-def build_verdict_audit_facts(verdict: Verdict, passed_by: str) -> dict[str, str]:
-    needed_facts: list[str] = []
+def build_verdict_audit_facts(verdict: Verdict, appraiser_name: str) -> dict[str, str]:
+    missing_fact_codes: list[str] = []
     for finding in list_decisive_findings(verdict, Answer.CANNOT_TELL):
-        needed_facts.extend(finding.would_change)
+        missing_fact_codes.extend(finding.would_change)
 
     return {
         "verdict": verdict.answer.value,
         "verdict_ground": verdict.ground_id,
-        "open_questions": ", ".join(dict.fromkeys(needed_facts)),
-        "let_pass_by": passed_by if verdict.answer is Answer.CANNOT_TELL else "",
+        "open_questions": ", ".join(dict.fromkeys(missing_fact_codes)),
+        "let_pass_by": appraiser_name if verdict.answer is Answer.CANNOT_TELL else "",
     }
 
 
@@ -240,10 +240,10 @@ def _count_movement_years(nomination: Nomination) -> int | None:
         return None
 
     day_after = last_day + timedelta(days=1)
-    years = day_after.year - first_day.year
+    year_count = day_after.year - first_day.year
     if (day_after.month, day_after.day) < (first_day.month, first_day.day):
-        years -= 1  # the last year is not complete
-    return max(0, years)
+        year_count -= 1  # the last year is not complete
+    return max(0, year_count)
 
 
 def findings_to_json(findings: Iterable[Finding]) -> str:
@@ -264,17 +264,20 @@ def findings_to_json(findings: Iterable[Finding]) -> str:
 
 
 def build_nomination_subject(nomination: Nomination) -> Subject:
-    """Build the subject whose record gets the award. A name given only for printing does not rename a unit."""
-    address = nomination.stated_address  # older cases have no workplace
-    if nomination.home_unit_id or is_same_name(address, nomination.unit_name):
-        address = ""
+    """Build the subject whose record gets the award. A name given only for printing does not rename a unit.
+
+    An empty `subject_id` means that the proposing unit is the nominee.
+    """
+    outside_address = nomination.stated_address  # older cases have no workplace
+    if nomination.home_unit_id or is_same_name(outside_address, nomination.unit_name):
+        outside_address = ""
     return Subject(
         id=nomination.honoured_id,
         kind=nomination.subject_kind,
         name=nomination.subject_name if nomination.subject_id else nomination.unit_name,
         unit_id=nomination.record_unit_id,
         standing_body_id=nomination.standing_body_id,
-        workplace=(nomination.workplace or address) if nomination.subject_id else "",
+        workplace=(nomination.workplace or outside_address) if nomination.subject_id else "",
         birth=nomination.birth,
         staff_number=nomination.staff_number,
     )
@@ -284,22 +287,22 @@ def build_honour_id(nomination: Nomination) -> str:
     return f"h-{nomination.id}"
 
 
-def derive_subject_name_after_step(current_name: str, before: Nomination, step: Step[Nomination]) -> str:
+def derive_subject_name_after_step(name_on_record: str, before: Nomination, step: Step[Nomination]) -> str:
     """Return the name that the subject's record has after a step.
 
     A correction always renames the record. A repeated proposal or an annulled correction renames the record only if
     it still has this case's previous name, because another award's correction may have renamed it since.
     """
-    name = step.state.subject_name
+    name_in_case = step.state.subject_name
     if RESTORED_NAME_FACT in step.entry.facts:
-        return name
+        return name_in_case
 
-    is_from_record = step.entry.tag in list_audit_tags(NominationAct.AWARD, NominationAct.FORWARD)
-    if not name or name == before.subject_name or is_from_record:
-        return current_name
+    was_copied_from_record = step.entry.tag in list_audit_tags(NominationAct.AWARD, NominationAct.FORWARD)
+    if not name_in_case or name_in_case == before.subject_name or was_copied_from_record:
+        return name_on_record
 
     is_corrected = step.entry.tag in list_audit_tags(NominationAct.CORRECT, NominationAct.CORRECT_SPELLING)
-    return name if is_corrected or current_name == before.subject_name else current_name
+    return name_in_case if is_corrected or name_on_record == before.subject_name else name_on_record
 
 
 def build_honour_from_nomination(case: Nomination) -> Honour:
@@ -317,7 +320,7 @@ def build_honour_from_nomination(case: Nomination) -> Honour:
 
 
 def retract_annul_or_amend_honour(
-    subject: Subject, fact: RecordedFact, step: Step[Nomination], act: Act
+    subject: Subject, recorded_honour: RecordedFact, step: Step[Nomination], act: Act
 ) -> Step[RecordedFact]:
     """Update a recorded honour after its award was cancelled, undone or renumbered."""
     stage = step.state.stage
@@ -325,10 +328,10 @@ def retract_annul_or_amend_honour(
     is_cancelled = stage in CANCELLED_STAGES
 
     if not is_cancelled and stage is not NominationStage.AWARDED:
-        return fact_acts.strike_mistaken_honour(subject, fact, act)
-    if is_cancelled and fact.standing is FactStanding.DECIDED:
-        return fact_acts.annul_honour(subject, fact, honour, act)
-    return fact_acts.amend_honour(subject, fact, replace(honour, cancelled=is_cancelled), act)
+        return fact_acts.strike_mistaken_honour(subject, recorded_honour, act)
+    if is_cancelled and recorded_honour.standing is FactStanding.DECIDED:
+        return fact_acts.annul_honour(subject, recorded_honour, honour, act)
+    return fact_acts.amend_honour(subject, recorded_honour, replace(honour, cancelled=is_cancelled), act)
 
 
 def _get_decision_date(case: Nomination) -> date:

@@ -44,15 +44,19 @@ class Candidature:
     kind: CommendationKind = CommendationKind.MERIT
     subject_kind: SubjectKind = SubjectKind.COLLECTIVE
     subject_id: str = ""
+    """The id of the nominee's record; empty if the proposing unit is the nominee."""
     subject_name: str = ""
+    """The nominee's name; empty if the proposing unit is the nominee."""
     occupation: Occupation | None = None
     ground_id: str = ""
+    """The claimed standard (a set of conditions that earns the award); empty if any may be met."""
     achievement_id: str = ""
     initiatives: tuple[str, ...] = ()
     achieved_from: date | None = None
     achieved_to: date | None = None
     achievement_name: str = ""
     particulars: Particulars = field(default_factory=Particulars)
+    """The nominee's details that papers print besides the name."""
     home_unit_id: str = ""
     """The unit that keeps the nominee's record, or is the nominee; empty if it is the proposing unit."""
     workplace: str = ""
@@ -67,8 +71,8 @@ class Candidature:
     """True if the case already exists, from a release that did not shorten ids."""
     is_school_year: bool | None = field(default=None, metadata=HASHED_IF_SET)
     """Whether a year of merit is the school year that ends in it; None leaves that to the kind of the nominee's unit."""
-    typed_name: str | None = field(default=None, metadata=HASHED_IF_SET)
-    """The name as it was typed, if the record's name with other capitals has replaced it."""
+    nominated_name: str | None = field(default=None, metadata=HASHED_IF_SET)
+    """The name that the unit gave, if the record's name with other capitals has replaced it."""
 
     @property
     def record_unit_id(self) -> str:
@@ -76,6 +80,7 @@ class Candidature:
 
     @property
     def is_other_unit_itself(self) -> bool:
+        """Whether the nominee is a whole unit other than the proposing one."""
         return self.subject_id == self.home_unit_id != ""
 
     @property
@@ -93,7 +98,7 @@ class Candidature:
             "workplace",
             "birth",
             "staff_number",
-            "typed_name",
+            "nominated_name",
             *(name for name in ("home_unit_id", "merit") if not vars(self)[name]),
         }
         return {name: value for name, value in map_hashed_fields(self).items() if name not in omitted_fields}
@@ -119,17 +124,19 @@ class Candidature:
         first_day = self.achieved_from or date(self.year, 1, 1)
         return first_day, self.achieved_to or date(self.year, 12, 31)
 
-    def is_for_other_period(self, stored: Nomination) -> bool:
+    def is_for_other_period(self, stored_case: Nomination) -> bool:
         """Return whether the stored, unwithdrawn case with this id is for a separate period of the achievement."""
-        is_separate = AchievementPeriod(self.kind, self.year, *self.achievement_period).is_separate_from(stored.period)
-        return is_separate and not self.round_id and stored.stage is not NominationStage.WITHDRAWN
+        is_separate = AchievementPeriod(self.kind, self.year, *self.achievement_period).is_separate_from(
+            stored_case.period
+        )
+        return is_separate and not self.round_id and stored_case.stage is not NominationStage.WITHDRAWN
 
 
-def _build_attempt_id(first_id: str, attempt: int, keeps_long_id: bool = False) -> str:
+def _build_attempt_id(first_attempt_id: str, attempt: int, keeps_long_id: bool = False) -> str:
     suffix = "" if attempt == 1 else f"~{attempt}"
-    if keeps_long_id or len(first_id + suffix) <= MAX_ID_LENGTH:
-        return first_id + suffix
-    return shorten_id(first_id, MAX_ID_LENGTH - len("~999")) + suffix
+    if keeps_long_id or len(first_attempt_id + suffix) <= MAX_ID_LENGTH:
+        return first_attempt_id + suffix
+    return shorten_id(first_attempt_id, MAX_ID_LENGTH - len("~999")) + suffix
 
 
 def build_adjacent_attempt_ids(nomination_id: str) -> tuple[str, str]:
@@ -160,9 +167,9 @@ class Achievement:
 
     id: str
     name: str
-    first: date | None = None
+    first_day: date | None = None
     """The first day of the movement, or of the deed as it was last proposed."""
-    last: date | None = None
+    last_day: date | None = None
     is_movement: bool = False
     """Whether it is a movement that the standing body has entered."""
 
@@ -171,33 +178,36 @@ class Achievement:
         return self.name or self.id
 
 
-def match_or_create_achievement_id(candidature: Candidature, known: Iterable[Achievement]) -> Candidature:
+def match_or_create_achievement_id(candidature: Candidature, known_achievements: Iterable[Achievement]) -> Candidature:
     """Match the candidature's achievement to a known one, or derive a new id from its name.
 
     Users cannot invent ids, because two ids would let one deed be rewarded twice. If the id is that of a known
     movement, the name is ignored; a deed is spelled as it was typed last. Raises AchievementUnknown or
     NoAchievementYet for an id that is not on record.
     """
-    achievements_by_id = {achievement.id: achievement for achievement in known}
-    name = candidature.achievement_name
+    achievements_by_id = {achievement.id: achievement for achievement in known_achievements}
+    submitted_name = candidature.achievement_name
     achievement_id = candidature.achievement_id
-    if name and not (achievement_id in achievements_by_id and achievements_by_id[achievement_id].is_movement):
-        achievement_id = _derive_achievement_id(name, achievements_by_id.values())
+    is_known_movement = achievement_id in achievements_by_id and achievements_by_id[achievement_id].is_movement
+    if submitted_name and not is_known_movement:
+        achievement_id = _derive_achievement_id(submitted_name, achievements_by_id.values())
     elif achievement_id and achievement_id not in achievements_by_id:
         if not achievements_by_id:
             raise errors.NoAchievementYet(achievement=achievement_id)
-        names = errors.ListFact((achievement.display_name for achievement in achievements_by_id.values()), "; ")
-        raise errors.AchievementUnknown(achievement=achievement_id, known=names)
+        known_names = errors.ListFact((achievement.display_name for achievement in achievements_by_id.values()), "; ")
+        raise errors.AchievementUnknown(achievement=achievement_id, known=known_names)
 
-    achievement = achievements_by_id.get(achievement_id, Achievement(achievement_id, name))
+    achievement = achievements_by_id.get(achievement_id, Achievement(achievement_id, submitted_name))
     if not achievement.is_movement and (candidature.achieved_from or candidature.achieved_to):
-        achievement = replace(achievement, first=None, last=None)  # new dates correct the earlier ones
+        achievement = replace(achievement, first_day=None, last_day=None)  # new dates correct the earlier ones
     return replace(
         candidature,
         achievement_id=achievement_id,
-        achievement_name=" ".join(name.split()) if name and not achievement.is_movement else achievement.display_name,
-        achieved_from=candidature.achieved_from or achievement.first,
-        achieved_to=candidature.achieved_to or achievement.last,
+        achievement_name=" ".join(submitted_name.split())
+        if submitted_name and not achievement.is_movement
+        else achievement.display_name,
+        achieved_from=candidature.achieved_from or achievement.first_day,
+        achieved_to=candidature.achieved_to or achievement.last_day,
     )
 
 
@@ -239,7 +249,7 @@ def has_merit_year_just_begun(kind: CommendationKind, last_day: date, today: dat
     return kind is CommendationKind.MERIT and today.month <= 3 and today < last_day and last_day.year == today.year
 
 
-def check_year_follows_achievement(candidature: Candidature, rule: AwardRule, today: date) -> None:
+def check_year_follows_achievement(candidature: Candidature, award: AwardRule, today: date) -> None:
     """Check that the year matches the achievement's dates, since the year decides which allowance the case uses.
 
     Raises:
@@ -254,7 +264,7 @@ def check_year_follows_achievement(candidature: Candidature, rule: AwardRule, to
 
     if last_day and kind in KINDS_DATED_BY_LAST_DAY:
         raise errors.YearContradictsDates(year=candidature.year, right=achievement_year, last=last_day.isoformat())
-    if candidature.year != today.year and needs_date_for_earlier_year(candidature, rule):
+    if candidature.year != today.year and needs_date_for_earlier_year(candidature, award):
         raise errors.EarlierYearNeedsDate(year=candidature.year, this_year=today.year)
 
 
@@ -269,16 +279,16 @@ def find_contradicting_year(case: Nomination) -> int | None:
     return None if case.year in {year, case.achieved_to.year} else year
 
 
-def needs_date_for_earlier_year(candidature: Candidature, rule: AwardRule) -> bool:
+def needs_date_for_earlier_year(candidature: Candidature, award: AwardRule) -> bool:
     # Merit is that of its year, and is judged by that year's ratings.
     is_merit = candidature.kind is CommendationKind.MERIT
-    return not is_merit and any(_is_binding_by_year(allowance, candidature) for allowance in rule.allowances)
+    return not is_merit and any(_is_binding_by_year(allowance, candidature) for allowance in award.allowances)
 
 
 def _is_binding_by_year(allowance: Allowance, candidature: Candidature) -> bool:
     is_yearly = allowance.per in {AllowanceScope.YEAR, AllowanceScope.UNIT} and not allowance.is_within_movement
-    counts = allowance.counts(candidature.kind, candidature.subject_kind, candidature.ground_id)
-    return allowance.is_binding and is_yearly and counts
+    applies_to_candidature = allowance.counts(candidature.kind, candidature.subject_kind, candidature.ground_id)
+    return allowance.is_binding and is_yearly and applies_to_candidature
 
 
 def check_candidature_dates(candidature: Candidature, today: date) -> None:
@@ -311,25 +321,25 @@ def check_candidature_dates(candidature: Candidature, today: date) -> None:
 
 
 def fill_in_only_allowed_kinds(
-    candidature: Candidature, rule: AwardRule, omitted_fields: Collection[str]
+    candidature: Candidature, award: AwardRule, omitted_fields: Collection[str]
 ) -> Candidature:
     """Fill in an omitted ``kind`` or ``subject_kind`` if the award allows only one value."""
-    kinds = [kind for kind in CommendationKind if rule.ways(kind)]
+    kinds = [kind for kind in CommendationKind if award.ways(kind)]
     if "kind" in omitted_fields and len(kinds) == 1:
         candidature = replace(candidature, kind=kinds[0])
 
-    subject_kinds = rule.subjects_for(candidature.kind)
+    subject_kinds = award.subjects_for(candidature.kind)
     if "subject_kind" in omitted_fields and len(subject_kinds) == 1:
         candidature = replace(candidature, subject_kind=subject_kinds[0])
     return candidature
 
 
-def route_begins_in_bloc(candidature: Candidature, rule: AwardRule) -> bool:
+def route_begins_in_bloc(candidature: Candidature, award: AwardRule) -> bool:
     is_within_unit = candidature.is_within_unit
-    return rule.route(candidature.kind, within=is_within_unit)[0] is Station.BLOC
+    return award.route(candidature.kind, within=is_within_unit)[0] is Station.BLOC
 
 
-def validate_candidature_get_route(candidature: Candidature, rule: AwardRule) -> tuple[Station, ...]:
+def validate_candidature_get_route(candidature: Candidature, award: AwardRule) -> tuple[Station, ...]:
     """Validate the candidature against the award's rule, and return its route.
 
     Raises:
@@ -345,35 +355,36 @@ def validate_candidature_get_route(candidature: Candidature, rule: AwardRule) ->
         NoRoundNeeded: a round is given, but the route does not begin in a bloc.
         AchievementNameless: a sudden achievement has no name, so it could be rewarded twice.
     """
-    subject_kinds = rule.subjects_for(candidature.kind)
+    subject_kinds = award.subjects_for(candidature.kind)
     if candidature.subject_kind not in subject_kinds:
         allowed_kinds = ", ".join(kind.value for kind in subject_kinds)
         raise errors.SubjectNotAllowed(subject=candidature.subject_kind.value, allowed=allowed_kinds)
-    candidature.particulars.check(candidature.subject_kind, rule)
+    candidature.particulars.check(candidature.subject_kind, award)
     check_merit_length(normalize_merit(candidature.merit))
     if _lacks_subject_id_or_name(candidature):
         raise errors.SubjectNameless(subject=candidature.subject_id)
 
-    route = rule.route(candidature.kind, within=candidature.is_within_unit)
+    route = award.route(candidature.kind, within=candidature.is_within_unit)
     if candidature.ground_id:
-        _check_claimed_ground(candidature, rule)
+        _check_claimed_ground(candidature, award)
 
-    facts = {"award": rule.id, "kind": candidature.kind.value, "first": route[0].value}
-    if route[0] is Station.BLOC and candidature.home_unit_id:
-        raise errors.HomeUnitMustPropose(award=rule.id)
-    if route[0] is Station.BLOC and not candidature.round_id:
-        raise errors.RoundNeeded(**facts)
-    if route[0] is not Station.BLOC and candidature.round_id:
-        raise errors.NoRoundNeeded(**facts)
+    params = {"award": award.id, "kind": candidature.kind.value, "first": route[0].value}
+    begins_in_bloc = route[0] is Station.BLOC
+    if begins_in_bloc and candidature.home_unit_id:
+        raise errors.HomeUnitMustPropose(award=award.id)
+    if begins_in_bloc and not candidature.round_id:
+        raise errors.RoundNeeded(**params)
+    if not begins_in_bloc and candidature.round_id:
+        raise errors.NoRoundNeeded(**params)
     if candidature.kind is CommendationKind.SUDDEN and not candidature.achievement_id:
         raise errors.AchievementNameless()
     return route
 
 
-def _check_claimed_ground(candidature: Candidature, rule: AwardRule) -> None:
-    ground = next((ground for ground in rule.grounds if ground.id == candidature.ground_id), None)
+def _check_claimed_ground(candidature: Candidature, award: AwardRule) -> None:
+    ground = next((ground for ground in award.grounds if ground.id == candidature.ground_id), None)
     if ground is None:
-        allowed_ids = ", ".join(ground.id for ground in rule.grounds)
+        allowed_ids = ", ".join(ground.id for ground in award.grounds)
         raise errors.GroundUnknown(ground=candidature.ground_id, allowed=allowed_ids)
     if candidature.subject_kind not in ground.subjects or candidature.kind not in ground.kinds:
         raise errors.GroundForOthers(
@@ -382,5 +393,5 @@ def _check_claimed_ground(candidature: Candidature, rule: AwardRule) -> None:
 
 
 def _lacks_subject_id_or_name(candidature: Candidature) -> bool:
-    is_another = candidature.subject_kind in NON_UNIT_SUBJECT_KINDS or candidature.subject_id
-    return bool(is_another and not (candidature.subject_id and candidature.subject_name))
+    is_other_than_proposing_unit = candidature.subject_kind in NON_UNIT_SUBJECT_KINDS or candidature.subject_id
+    return bool(is_other_than_proposing_unit and not (candidature.subject_id and candidature.subject_name))

@@ -115,28 +115,31 @@ def needs_officer(case: Nomination) -> bool:
 
 
 def build_casework_entry(
-    case: Nomination, current: CaseOfficer | None, officer: Actor | None, instead_of: str, act: Act
+    case: Nomination, current_officer: CaseOfficer | None, new_officer: Actor | None, replaced_officer_id: str, act: Act
 ) -> Entry:
-    """Check that the dossier may pass from ``current`` to ``officer``, or to nobody, and build the audit entry.
+    """Check that the dossier may pass from ``current_officer`` to ``new_officer``, or to nobody, and build the audit entry.
 
-    To take a dossier from a colleague, the actor must name that colleague in ``instead_of``. So if two officers
+    To take a dossier from a colleague, the actor must name that colleague in ``replaced_officer_id``. So if two officers
     take a dossier at the same time, the second gets DossierTaken.
     """
-    stage_before = CaseworkStage.ASSIGNED if current else CaseworkStage.UNASSIGNED
-    casework_act = CaseworkAct.ASSIGN if officer else CaseworkAct.RELEASE
+    stage_before = CaseworkStage.ASSIGNED if current_officer else CaseworkStage.UNASSIGNED
+    casework_act = CaseworkAct.ASSIGN if new_officer else CaseworkAct.RELEASE
     permission = PROCEDURE.permit(
         casework_act, stage_before, act.actor, {Role.STANDING_OFFICER: case.standing_body_id}, act.at
     )
 
-    if officer and not needs_officer(case):
+    if new_officer and not needs_officer(case):
         raise errors.CaseNeedsNoOfficer()
-    if officer and not officer.holds(Role.STANDING_OFFICER, case.standing_body_id, act.at):
+    if new_officer and not new_officer.holds(Role.STANDING_OFFICER, case.standing_body_id, act.at):
         raise errors.NotAColleague()
-    if current and current.account_id not in {act.actor.account_id, instead_of}:
-        raise errors.DossierTaken(name=current.name, account=current.account_id)
+    if current_officer and current_officer.account_id not in {act.actor.account_id, replaced_officer_id}:
+        raise errors.DossierTaken(name=current_officer.name, account=current_officer.account_id)
 
-    facts = {"officer": officer.account_id if officer else "", "officer_before": current.account_id if current else ""}
-    stage_after = CaseworkStage.ASSIGNED if officer else CaseworkStage.UNASSIGNED
+    details = {
+        "officer": new_officer.account_id if new_officer else "",
+        "officer_before": current_officer.account_id if current_officer else "",
+    }
+    stage_after = CaseworkStage.ASSIGNED if new_officer else CaseworkStage.UNASSIGNED
     return build_audit_entry(
-        permission, act, build_casework_chain(case.id), stage_before, stage_after, drop_empty_values(facts)
+        permission, act, build_casework_chain(case.id), stage_before, stage_after, drop_empty_values(details)
     )

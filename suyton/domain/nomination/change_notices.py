@@ -27,10 +27,10 @@ def announce_to_agencies(before: Nomination, step: Step[Nomination]) -> Iterator
     for consultation in consultations:
         if consultation.is_on_paper:
             continue
-        hidden_facts = {"reason": "", "answer": "", "by": ""}  # as on the case's page
-        facts = build_notification_facts(after) | hidden_facts
-        facts |= {"question": consultation.question, "until": consultation.due_at.isoformat()}
-        yield from announce(code, [Addressee(Role.AGENCY_OFFICER, consultation.agency_id)], step, facts)
+        blanked_params = {"reason": "", "answer": "", "by": ""}  # as on the case's page
+        params = build_notification_facts(after) | blanked_params
+        params |= {"question": consultation.question, "until": consultation.due_at.isoformat()}
+        yield from announce(code, [Addressee(Role.AGENCY_OFFICER, consultation.agency_id)], step, params)
 
 
 def announce_to_bloc(before: Nomination, step: Step[Nomination]) -> Iterator[Notice]:
@@ -43,13 +43,13 @@ def announce_to_bloc(before: Nomination, step: Step[Nomination]) -> Iterator[Not
 
 def announce_endorsement(step: Step[Nomination]) -> Iterator[Notice]:
     if step.entry.tag in list_audit_tags(NominationAct.ACCLAIM):
-        unit = Addressee(Role.UNIT_OFFICER, step.state.unit_id)
-        yield from announce("nomination_acclaimed", [unit], step, build_notification_facts(step.state))
+        unit_officers = Addressee(Role.UNIT_OFFICER, step.state.unit_id)
+        yield from announce("nomination_acclaimed", [unit_officers], step, build_notification_facts(step.state))
 
 
 def announce_spelling_correction(before: Nomination, step: Step[Nomination]) -> Iterator[Notice]:
     if len(step.state.spelling_corrections) > len(before.spelling_corrections) and step.entry.tag in SPELLING_TAGS:
         correction = step.state.spelling_corrections[-1]
-        facts = build_notification_facts(step.state)
-        facts |= {"old_line": correction.old_line, "new_line": correction.new_line, "reason": correction.reason}
-        yield from announce("spelling_corrected", [Addressee(Role.UNIT_OFFICER, step.state.unit_id)], step, facts)
+        params = build_notification_facts(step.state)
+        params |= {"old_line": correction.old_line, "new_line": correction.new_line, "reason": correction.reason}
+        yield from announce("spelling_corrected", [Addressee(Role.UNIT_OFFICER, step.state.unit_id)], step, params)

@@ -10,7 +10,7 @@ ACTS_ADDING_PAPERS = {NominationAct.PROPOSE, NominationAct.RESUBMIT, NominationA
 
 
 def check_dossier_complete(
-    rule: AwardRule,
+    award: AwardRule,
     dossier: tuple[DocumentReference, ...],
     kind: CommendationKind = CommendationKind.MERIT,
     ground_id: str = "",
@@ -20,14 +20,14 @@ def check_dossier_complete(
     Source: Law 06/2022/QH15 Art. 84.1 and 84.2; Art. 85 for the simplified procedure.
     """
     attached_kinds = {paper.kind for paper in dossier}
-    missing_kinds = [paper_kind for paper_kind in rule.papers(kind, ground_id) if paper_kind not in attached_kinds]
+    missing_kinds = [paper_kind for paper_kind in award.papers(kind, ground_id) if paper_kind not in attached_kinds]
     if missing_kinds:
         raise errors.DossierIncomplete(missing=", ".join(missing_kinds))
 
 
 def merge_dossier_papers(
-    dossier: tuple[DocumentReference, ...], papers: tuple[DocumentReference, ...]
+    dossier: tuple[DocumentReference, ...], new_papers: tuple[DocumentReference, ...]
 ) -> tuple[DocumentReference, ...]:
     """Add papers to a dossier, without duplicating a file of the same kind and hash."""
-    papers_by_id = {(paper.kind, paper.sha256): paper for paper in (*dossier, *papers)}
+    papers_by_id = {(paper.kind, paper.sha256): paper for paper in (*dossier, *new_papers)}
     return tuple(papers_by_id.values())

@@ -30,7 +30,7 @@ def list_report_hashes(case: Nomination) -> set[str]:
     return {paper.sha256 for paper in case.dossier if paper.kind == DocumentKind.ACHIEVEMENT_REPORT}
 
 
-def find_possible_copy(case: Nomination, other: Nomination) -> PossibleCopy | None:
-    same_report = bool(list_report_hashes(case) & list_report_hashes(other))
-    same_summary = hash_summary(case.summary) == hash_summary(other.summary) != ""
-    return PossibleCopy(other, same_report, same_summary) if same_report or same_summary else None
+def find_possible_copy(case: Nomination, other_case: Nomination) -> PossibleCopy | None:
+    has_same_report = bool(list_report_hashes(case) & list_report_hashes(other_case))
+    has_same_summary = hash_summary(case.summary) == hash_summary(other_case.summary) != ""
+    return PossibleCopy(other_case, has_same_report, has_same_summary) if has_same_report or has_same_summary else None

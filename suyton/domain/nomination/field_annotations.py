@@ -73,10 +73,10 @@ UNDO_FIELD = Disclosure(ReadBy.NOBODY, Past.FORGOTTEN, is_kept=False)
 
 @cache
 def map_field_disclosures(case_class: type) -> Mapping[str, Disclosure]:
-    hints = get_type_hints(case_class, include_extras=True)
+    type_hints = get_type_hints(case_class, include_extras=True)
     disclosures_by_field = {}
     for field in fields(case_class):
-        for annotation in getattr(hints[field.name], "__metadata__", ()):
+        for annotation in getattr(type_hints[field.name], "__metadata__", ()):
             if isinstance(annotation, Disclosure):
                 disclosures_by_field[field.name] = annotation
     return disclosures_by_field
@@ -85,9 +85,9 @@ def map_field_disclosures(case_class: type) -> Mapping[str, Disclosure]:
 def reset_undisclosed_fields(case: CaseT, is_left_out: Callable[[Disclosure], bool], **overrides: object) -> CaseT:
     """Reset the fields that ``is_left_out`` selects to their defaults, then apply the keyword overrides."""
     disclosures_by_field = map_field_disclosures(case.__class__)
-    defaults = {
+    defaults_by_field_name = {
         field.name: field.default if field.default_factory is MISSING else field.default_factory()
         for field in fields(case)
         if is_left_out(disclosures_by_field[field.name])
     }
-    return replace(case, **{**defaults, **overrides})
+    return replace(case, **{**defaults_by_field_name, **overrides})

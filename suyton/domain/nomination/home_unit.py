@@ -13,7 +13,7 @@ from suyton.domain.units.organisation import UnitHistories
 from suyton.domain.units.parents import is_unit_above
 
 
-def check_may_propose_for_home_unit(candidature: Candidature, rule: AwardRule, units: UnitHistories) -> None:
+def check_may_propose_for_home_unit(candidature: Candidature, award: AwardRule, units: UnitHistories) -> None:
     """Check that a unit may propose another unit's nominee for this award.
 
     Raises HomeUnitMustPropose if the route goes through a bloc, or if the home unit's head decides and the
@@ -22,10 +22,14 @@ def check_may_propose_for_home_unit(candidature: Candidature, rule: AwardRule, u
     """
     if not candidature.home_unit_id:
         return
-    route = rule.route(candidature.kind, within=candidature.is_within_unit)
-    is_above = is_unit_above(units, candidature.unit_id, candidature.home_unit_id)
-    if candidature.round_id or Station.BLOC in route or (Station.UNIT_DECISION in route and not is_above):
-        raise HomeUnitMustPropose(award=rule.id)
+    route = award.route(candidature.kind, within=candidature.is_within_unit)
+    is_proposer_above_home_unit = is_unit_above(units, candidature.unit_id, candidature.home_unit_id)
+    if (
+        candidature.round_id
+        or Station.BLOC in route
+        or (Station.UNIT_DECISION in route and not is_proposer_above_home_unit)
+    ):
+        raise HomeUnitMustPropose(award=award.id)
 
 
 def find_named_unit(candidature: Candidature, unit_names: KnownNames) -> tuple[str, str]:
@@ -43,9 +47,14 @@ def find_named_unit(candidature: Candidature, unit_names: KnownNames) -> tuple[s
 
 
 def find_unit_that_is_nominee(candidature: Candidature, unit_names: KnownNames) -> str:
+    """Return the id of the unit that the nominee's name stands for, or "" if the nominee is no whole unit."""
     address = candidature.particulars.address
-    is_elsewhere = address and not unit_names.find_code_by_name(address)
-    if candidature.subject_kind in NON_UNIT_SUBJECT_KINDS or is_elsewhere or is_bare_section(candidature.subject_name):
+    has_address_outside_units = address and not unit_names.find_code_by_name(address)
+    if (
+        candidature.subject_kind in NON_UNIT_SUBJECT_KINDS
+        or has_address_outside_units
+        or is_bare_section(candidature.subject_name)
+    ):
         return ""
     name = candidature.subject_name
     return unit_names.find_code_by_name(name) or unit_names.find_code_by_name(strip_collective_words(name))

@@ -44,6 +44,7 @@ class Particulars:
 
     honorific: Honorific | None = None
     post: str = ""
+    """The job title."""
     address: str = ""
     """Where they work or live, if not with the unit that proposes."""
     nationality: str = ""
@@ -77,9 +78,9 @@ class Particulars:
         if self.printed_details != before.printed_details or self.printed_details in {"", NO_PRINTED_DETAILS}:
             return
 
-        printed_words = self.printed_details.casefold()
+        printed_text = self.printed_details.casefold()
         for old_text, new_text in ((before.post, self.post), (before.address, self.address)):
-            is_printed = new_text.casefold() in printed_words if new_text else old_text.casefold() not in printed_words
+            is_printed = new_text.casefold() in printed_text if new_text else old_text.casefold() not in printed_text
             if new_text != old_text and not is_printed:
                 raise PrintedDetailsOutdated(words=self.printed_details)
 
@@ -97,10 +98,10 @@ class Particulars:
         if requires_state_order(award):
             allowed_fields |= {"state_order"}
 
-        for particular in fields(self):
-            if getattr(self, particular.name) and particular.name not in allowed_fields:
-                refusal = ParticularUnfit(particular=particular.name)
-                refusal.concerns = (particular.name,)
+        for detail_field in fields(self):
+            if getattr(self, detail_field.name) and detail_field.name not in allowed_fields:
+                refusal = ParticularUnfit(particular=detail_field.name)
+                refusal.concerns = (detail_field.name,)
                 raise refusal
 
         if self.state_order and award.orders and self.state_order not in award.orders:

@@ -27,6 +27,7 @@ class Beginning:
     """A case's original rule pack, ground and time of arrival, before any day of receipt was entered."""
 
     pack_id: str
+    """The id of the edition of the rule pack."""
     pack_sha256: str
     """Empty if the proposal is older than version 1.1, and the rules have changed since."""
     ground_id: str
@@ -52,8 +53,8 @@ def read_original_rules_and_arrival(case: Nomination, entries: Sequence[Entry]) 
 
     arrived_at = next((entry.at for entry in entries if entry.stage_to == NominationStage.IN_APPRAISAL), None)
     ground_id = case.ground_id or find_first_fact("ground_before")
-    if pack_id := find_first_fact("rule_pack_before"):
-        return Beginning(pack_id, entries[0].facts.get("rules_sha256", ""), ground_id, arrived_at)
+    if original_edition_id := find_first_fact("rule_pack_before"):
+        return Beginning(original_edition_id, entries[0].facts.get("rules_sha256", ""), ground_id, arrived_at)
     return Beginning(case.pack_id, case.pack_sha256, ground_id, arrived_at)
 
 
@@ -78,9 +79,9 @@ def check_day_of_receipt(case: Nomination, day: date, at: datetime) -> None:
 def with_day_of_receipt(case: Nomination, day: date, rulebook: Rulebook) -> Nomination:
     """Set the day of receipt and judge lateness again. A waiver stays while the dossier is still late."""
     received_at = start_of_day(day)
-    rule = rulebook.award(case.award_id)
+    award = rulebook.award(case.award_id)
     old_lateness = case.lateness
-    lateness = None if case.has_complained_rightly else find_dossier_lateness(case, rule, received_at, rulebook)
+    lateness = None if case.has_complained_rightly else find_dossier_lateness(case, award, received_at, rulebook)
 
     if lateness and old_lateness:
         lateness = replace(lateness, waived_by=old_lateness.waived_by, reason=old_lateness.reason)
@@ -96,14 +97,14 @@ def with_rulebook(case: Nomination, rulebook: Rulebook, claimed_ground_id: str) 
     if rulebook.pack_sha256 == case.pack_sha256:
         return replace(case, pack_reason=rulebook.chosen_because)
 
-    rule = rulebook.award(case.award_id)
-    route = rule.route(
+    award = rulebook.award(case.award_id)
+    route = award.route(
         case.kind, within=is_subject_within_unit(case.subject_kind, case.subject_id, case.record_unit_id)
     )
-    if route[0] is not Station.APPRAISAL or case.subject_kind not in rule.subjects_for(case.kind):
+    if route[0] is not Station.APPRAISAL or case.subject_kind not in award.subjects_for(case.kind):
         raise errors.OtherRulesDoNotFit(pack=rulebook.pack_id)
 
-    is_published = case.publication is not None and (case.publication.until or case.publication.objections)
+    has_publication_begun = case.publication is not None and (case.publication.until or case.publication.objections)
     return replace(
         case.with_year_kind(rulebook),
         pack_id=rulebook.pack_id,
@@ -111,9 +112,9 @@ def with_rulebook(case: Nomination, rulebook: Rulebook, claimed_ground_id: str) 
         pack_reason=rulebook.chosen_because,
         route=route,
         # Without a claimed ground, the record is judged on every ground of the award.
-        ground_id=claimed_ground_id if any(ground.id == claimed_ground_id for ground in rule.grounds) else "",
+        ground_id=claimed_ground_id if any(ground.id == claimed_ground_id for ground in award.grounds) else "",
         rewards_year=rulebook.rewards_year(case.award_id, case.kind),
-        is_once_only=rule.requires(Measure.NEVER_HELD),
+        is_once_only=award.requires(Measure.NEVER_HELD),
         shares_initiatives_with=rulebook.shares_initiatives(case.award_id),
-        publication=case.publication if is_published else build_appraisal_publication(rule),
+        publication=case.publication if has_publication_begun else build_appraisal_publication(award),
     )

@@ -35,7 +35,7 @@ def redact_for_other_units(case: Nomination, agency_ids: Collection[str] = ()) -
     visible_fields = {"reason": case.reason, "outcome": case.outcome} if is_reason_visible else {}
     return reset_undisclosed_fields(
         case,
-        lambda field: field.read_by is not ReadBy.EVERYBODY,
+        lambda disclosure: disclosure.read_by is not ReadBy.EVERYBODY,
         consultations=tuple(
             consultation for consultation in case.consultations if consultation.agency_id in agency_ids
         ),
@@ -50,7 +50,7 @@ def redact_for_own_unit(case: Nomination) -> Nomination:
     """
     return reset_undisclosed_fields(
         case,
-        lambda field: field.read_by is ReadBy.NOBODY,
+        lambda disclosure: disclosure.read_by is ReadBy.NOBODY,
         holds=tuple(
             hold if hold.cause is HoldCause.LEAD_LOST else replace(hold, cause=HoldCause.UNSAID, note="")
             for hold in case.holds
@@ -84,8 +84,8 @@ def remove_verdict_from_entry(sealed_entry: SealedEntry) -> SealedEntry:
     return _remove_facts_from_entry(sealed_entry, VERDICT_FACTS)
 
 
-def _remove_facts_from_entry(sealed_entry: SealedEntry, names: Collection[str]) -> SealedEntry:
-    facts = {name: value for name, value in sealed_entry.entry.facts.items() if name not in names}
-    if len(facts) == len(sealed_entry.entry.facts):
+def _remove_facts_from_entry(sealed_entry: SealedEntry, hidden_keys: Collection[str]) -> SealedEntry:
+    remaining_details = {name: value for name, value in sealed_entry.entry.facts.items() if name not in hidden_keys}
+    if len(remaining_details) == len(sealed_entry.entry.facts):
         return sealed_entry
-    return replace(sealed_entry, entry=replace(sealed_entry.entry, facts=facts, salt=""), is_outline=True)
+    return replace(sealed_entry, entry=replace(sealed_entry.entry, facts=remaining_details, salt=""), is_outline=True)

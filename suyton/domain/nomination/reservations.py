@@ -23,12 +23,12 @@ RELEASING_STAGES = (CLOSED_STAGES - RESERVING_STAGES) | {NominationStage.IN_RECO
 class Reservation:
     """An achievement, year or initiative that a live case reserves. ``key`` is unique per kind."""
 
-    what: str
+    kind: str
     """``achievement``, ``year``, ``initiative``, or an ``award`` that nobody may receive twice."""
     key: str
     name: str
     """The unit's name for what is reserved."""
-    beside: tuple[str, ...] = ()
+    sharing_award_ids: tuple[str, ...] = ()
     """The awards whose cases may use it too."""
     period: AchievementPeriod | None = None
     """An achievement's period. Cases for separate periods may have the same key."""
@@ -39,7 +39,7 @@ class Reservation:
 
 def list_reserved_achievements(nomination: Nomination) -> tuple[Reservation, ...]:
     """List what the case reserves, sorted so that concurrent cases lock in the same order."""
-    return tuple(sorted(_iter_reservations(nomination), key=lambda reservation: (reservation.what, reservation.key)))
+    return tuple(sorted(_iter_reservations(nomination), key=lambda reservation: (reservation.kind, reservation.key)))
 
 
 def _iter_reservations(nomination: Nomination) -> Iterator[Reservation]:
@@ -51,13 +51,13 @@ def _iter_reservations(nomination: Nomination) -> Iterator[Reservation]:
         yield Reservation("year", f"{nomination.honoured_id}/{nomination.year}", str(nomination.year))
     if nomination.is_once_only:
         yield Reservation("award", f"{nomination.honoured_id}/{nomination.award_id}", nomination.award_id)
-    for initiative in dict.fromkeys(nomination.used_initiatives):
-        yield Reservation("initiative", initiative, initiative, nomination.shares_initiatives_with)
+    for initiative_id in dict.fromkeys(nomination.used_initiatives):
+        yield Reservation("initiative", initiative_id, initiative_id, nomination.shares_initiatives_with)
 
 
-def build_achievement_key(subject_id: str, achievement_id: str) -> str:
+def build_achievement_key(record_id: str, achievement_id: str) -> str:
     """Build a per-subject key: several subjects may each be rewarded once for a shared deed."""
-    return f"{subject_id}/{achievement_id}"
+    return f"{record_id}/{achievement_id}"
 
 
 def enters_reserving_stage(before: NominationStage | None, after: NominationStage) -> bool:
@@ -66,8 +66,8 @@ def enters_reserving_stage(before: NominationStage | None, after: NominationStag
 
 def build_already_used_error(reservation: Reservation, nomination_id: str, decision_number: str) -> errors.DomainError:
     shown_number = decision_number or "–"
-    if reservation.what == "award":
+    if reservation.kind == "award":
         return errors.AwardHeldOnce(award=reservation.name, nomination=nomination_id)
-    if reservation.what == "initiative":
+    if reservation.kind == "initiative":
         return errors.InitiativeUsed(initiative=reservation.name, nomination=nomination_id, decision=shown_number)
     return errors.AchievementRewarded(achievement=reservation.name, nomination=nomination_id, decision=shown_number)

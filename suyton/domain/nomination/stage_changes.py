@@ -43,5 +43,5 @@ def record_new_period(case: Nomination, act: Act, rulebook: Rulebook) -> Step[No
         case,
         NominationAct.START_CLOCK,
         act,
-        apply_effects=lambda same: follow_stage(case, Change(same), act.at, rulebook, clock),
+        apply_effects=lambda same_case: follow_stage(case, Change(same_case), act.at, rulebook, clock),
     )

@@ -69,6 +69,7 @@ class Clock:
 
     due_at: datetime | None = None
     because: str = ""
+    """The legal clause that sets the limit."""
     left: int | None = None
     """Working days left while a hold pauses the clock; otherwise None."""
 
@@ -110,8 +111,10 @@ class Nomination:
     award_id: Annotated[str, IDENTITY_FIELD]
     year: Annotated[int, IDENTITY_FIELD]
     pack_id: Annotated[str, IDENTITY_FIELD]
+    """The id of the edition of the rule pack."""
     pack_sha256: Annotated[str, IDENTITY_FIELD]
     pack_reason: Annotated[str, IDENTITY_FIELD]
+    """Why that edition applies."""
     stage: Annotated[NominationStage, LISTED_PROGRESS_FIELD]
     stage_since: Annotated[datetime, LISTED_PROGRESS_FIELD]
     dossier: Annotated[tuple[DocumentReference, ...], SUBMITTED_FIELD] = ()
@@ -134,12 +137,13 @@ class Nomination:
     route: Annotated[tuple[Station, ...], IDENTITY_FIELD] = MERIT_ROUTE
     subject_kind: Annotated[SubjectKind, IDENTITY_FIELD] = SubjectKind.COLLECTIVE
     subject_id: Annotated[str, IDENTITY_FIELD] = ""
-    """The subject whose record is judged; empty for the unit itself."""
+    """The id of the nominee's record; empty if the proposing unit is the nominee."""
     subject_name: Annotated[str, SUBMITTED_FIELD] = ""
     """The printed name of whoever is to be honoured; empty if it is the unit itself."""
     occupation: Annotated[Occupation | None, IDENTITY_FIELD] = None
     """A person's occupation; None if it does not apply or was not given."""
     ground_id: Annotated[str, IDENTITY_FIELD] = ""
+    """The claimed standard (a set of conditions that earns the award); empty if any may be met."""
     achievement_id: Annotated[str, IDENTITY_FIELD] = ""
     """The achievement, if a single one is rewarded. It can be rewarded only once for a period."""
     initiatives: Annotated[tuple[str, ...], PERSONAL_FIELD] = ()
@@ -201,7 +205,7 @@ class Nomination:
     allowance_reason: Annotated[AllowanceReason | None, REVIEW_FIELD] = None
     """Why the case may go over an allowance, and who said so."""
     merit: Annotated[str, SUBMITTED_FIELD] = ""
-    """The unit's own citation for the decision and the certificate; empty for the standard sentence."""
+    """The citation that the unit wrote for the decision and the certificate; empty for the standard sentence."""
     merged_unit_id: Annotated[str, IDENTITY_FIELD] = ""
     """The unit whose record of the nominee is used, if it was merged into the nominee's present unit."""
     counted_initiatives: Annotated[tuple[str, ...], Disclosure(ReadBy.UNIT, Past.FORGOTTEN, is_kept=False)] = ()
@@ -340,7 +344,7 @@ class Nomination:
 
     @property
     def honoured_id(self) -> str:
-        """The id of the subject by whose record the nomination is judged."""
+        """The id of the nominee's record, which is the unit's id if the unit is the nominee."""
         return self.subject_id or self.unit_id
 
     @property
@@ -350,10 +354,12 @@ class Nomination:
 
     @property
     def is_other_unit_itself(self) -> bool:
+        """Whether the nominee is a whole unit other than the proposing one."""
         return self.subject_id == self.home_unit_id != ""
 
     @property
     def honoured_name(self) -> str:
+        """The nominee's name, which is the unit's if the unit is the nominee."""
         return self.subject_name or self.unit_name
 
     @property
@@ -381,6 +387,7 @@ class Nomination:
 
     @property
     def line(self) -> RecipientLine:
+        """The nominee's name, post and unit as papers print them."""
         return build_recipient_line(
             self.subject_name,
             self.subject_kind,
@@ -455,17 +462,17 @@ class Nomination:
         return Station.FORWARDING in self.route
 
 
-def carry_over_from_withdrawn_case(draft: Nomination, withdrawn: Nomination) -> Nomination:
+def carry_over_from_withdrawn_case(new_case: Nomination, withdrawn_case: Nomination) -> Nomination:
     """Merge a new draft, under today's rules, with the withdrawn case, keeping the fields that outlast a withdrawal."""
-    lasting_fields = (
+    lasting_field_names = (
         name for name, disclosure in map_field_disclosures(Nomination).items() if disclosure.outlasts_withdrawal
     )
-    lasting_values = {name: getattr(withdrawn, name) for name in ("stage", "revision", *lasting_fields)}
-    return replace(draft, complaint=withdrawn.open_complaint, **lasting_values)  # it must still be answered
+    lasting_values = {name: getattr(withdrawn_case, name) for name in ("stage", "revision", *lasting_field_names)}
+    return replace(new_case, complaint=withdrawn_case.open_complaint, **lasting_values)  # it must still be answered
 
 
 def without_personal_data(case: Nomination, at: datetime) -> Nomination:
-    return reset_undisclosed_fields(case, lambda field: not field.is_kept, destroyed_at=at)
+    return reset_undisclosed_fields(case, lambda disclosure: not disclosure.is_kept, destroyed_at=at)
 
 
 def build_nomination_id(round_id: str, unit_id: str, award_id: str, subject_id: str = "") -> str:
@@ -505,8 +512,10 @@ def get_complaint_answerer_role(nomination: Nomination) -> Role:
 @cache
 def list_part_fields() -> tuple[str, ...]:
     """List the names of the nomination's fields that are tuples of `Part`."""
-    items = {name: get_args(hint)[0] for name, hint in get_type_hints(Nomination).items() if get_origin(hint) is tuple}
-    return tuple(name for name, item in items.items() if issubclass(item, Part))
+    item_types_by_field_name = {
+        name: get_args(hint)[0] for name, hint in get_type_hints(Nomination).items() if get_origin(hint) is tuple
+    }
+    return tuple(name for name, item_type in item_types_by_field_name.items() if issubclass(item_type, Part))
 
 
 def has_unannounced_outcome(last_announced: Nomination | None, case: Nomination) -> bool:
@@ -515,9 +524,9 @@ def has_unannounced_outcome(last_announced: Nomination | None, case: Nomination)
     if last_announced is None or (last_announced.stage, last_announced.stage_since) != stage_and_time:
         return case.is_closed
     # A higher level's answer can be entered again without a change of stage.
-    is_answer = case.outcome in {Outcome.AWARDED_ABOVE, Outcome.NOT_GRANTED}
-    answers = {(state.decision_number, state.decided_at, state.reason) for state in (last_announced, case)}
-    return is_answer and case.destroyed_at is None and len(answers) > 1
+    is_higher_level_answer = case.outcome in {Outcome.AWARDED_ABOVE, Outcome.NOT_GRANTED}
+    distinct_answers = {(state.decision_number, state.decided_at, state.reason) for state in (last_announced, case)}
+    return is_higher_level_answer and case.destroyed_at is None and len(distinct_answers) > 1
 
 
 def is_refused_for_papers(nomination: Nomination) -> bool:

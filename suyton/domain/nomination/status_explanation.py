@@ -78,6 +78,7 @@ class Stop:
 
     station: Station
     standing: StationStatus
+    """The status of this station."""
     rules: tuple[ExplanationLine, ...]
 
 
@@ -98,6 +99,7 @@ class AwaitedParty:
     late: bool
     source: str = ""
     confirmed: bool = False
+    """Whether the rule pack marks the legal source as confirmed."""
 
 
 @dataclass(frozen=True)
@@ -108,11 +110,16 @@ class Explanation:
     stage: NominationStage
     route: tuple[Stop, ...]
     pack: ExplanationLine
+    """Which edition of the rule pack applies, and why."""
     dates: tuple[ExplanationLine, ...]
     awaited: tuple[AwaitedParty, ...]
+    """Who must act."""
     clocks: tuple[ExplanationLine, ...]
+    """The time limits."""
     stopped: tuple[ExplanationLine, ...]
+    """What blocks the case."""
     ahead: tuple[ExplanationLine, ...]
+    """What comes next."""
     outcome: ExplanationLine | None = None
 
 
@@ -149,7 +156,7 @@ _LAST_STAGES = (NominationStage.IN_APPRAISAL, NominationStage.AWAITING_DECISION,
 
 
 def forecast_decision(
-    nomination: Nomination, rulebook: Rulebook, now: datetime, signing_restarts: int = 0
+    nomination: Nomination, rulebook: Rulebook, now: datetime, signing_restart_count: int = 0
 ) -> ExplanationLine | None:
     """Forecast the latest day of the decision from the time limits, or else name the step on which that day depends.
 
@@ -163,28 +170,28 @@ def forecast_decision(
     if nomination.is_held or stage is NominationStage.RETURNED:
         return build_explanation_line(f"decision_after.{'hold' if nomination.is_held else 'resubmission'}")
 
-    stations_ahead = nomination.route[_count_stations_passed(nomination, None) :]
+    stations_ahead = nomination.route[_count_stations_passed(nomination, last_station_stage=None) :]
     for station in stations_ahead:
         if station in _STATIONS_WITHOUT_FIXED_END:
             return build_explanation_line(f"decision_after.{station}")
 
-    limits = []
+    remaining_limits = []
     for remaining_stage in _LAST_STAGES[_LAST_STAGES.index(stage) :]:
-        if limit := find_max_time_at_stage(remaining_stage, rulebook, signing_restarts):
-            limits.append(limit)
+        if limit := find_max_time_at_stage(remaining_stage, rulebook, signing_restart_count):
+            remaining_limits.append(limit)
         else:
             return build_explanation_line("decision_after.draft")
 
-    due_at = nomination.due_at or compute_deadline(nomination.stage_since, limits[0], rulebook)
-    for limit in limits[1:]:
+    due_at = nomination.due_at or compute_deadline(nomination.stage_since, remaining_limits[0], rulebook)
+    for limit in remaining_limits[1:]:
         due_at = compute_deadline(max(due_at, now), limit, rulebook)
     code = "decision_overdue" if due_at < now else "decision_by"
     return build_explanation_line(code, day=to_local_date(due_at).isoformat())
 
 
 def find_last_station_stage(entries: Iterable[Entry]) -> NominationStage | None:
-    codes = (code for entry in entries for code in (entry.stage_from, entry.stage_to))
-    stages = [stage for code in codes for stage in STATIONS_BY_STAGE if stage == code]
+    stage_codes = (stage_code for entry in entries for stage_code in (entry.stage_from, entry.stage_to))
+    stages = [stage for stage_code in stage_codes for stage in STATIONS_BY_STAGE if stage == stage_code]
     return stages[-1] if stages else None
 
 
@@ -230,6 +237,7 @@ def _explain_route(
 
 
 def _count_stations_passed(nomination: Nomination, last_station_stage: NominationStage | None) -> int:
+    """Count the route's stations before the case's own. ``last_station_stage`` places a stage without a station."""
     if nomination.stage in ROUTE_COMPLETED_STAGES:
         return len(nomination.route)
     stage = nomination.returned_from or nomination.stage
@@ -239,12 +247,12 @@ def _count_stations_passed(nomination: Nomination, last_station_stage: Nominatio
     return _find_route_position(nomination, stations, default=0)
 
 
-def _get_station_status(nomination: Nomination, index: int, passed_count: int) -> StationStatus:
-    if index < passed_count:
+def _get_station_status(nomination: Nomination, position: int, passed_count: int) -> StationStatus:
+    if position < passed_count:
         return StationStatus.DONE
     if nomination.is_closed:
-        return StationStatus.ENDED_HERE if index == passed_count else StationStatus.NOT_REACHED
-    is_here = index == passed_count and nomination.stage is not NominationStage.NEW
+        return StationStatus.ENDED_HERE if position == passed_count else StationStatus.NOT_REACHED
+    is_here = position == passed_count and nomination.stage is not NominationStage.NEW
     return StationStatus.HERE if is_here else StationStatus.TO_COME
 
 
@@ -290,13 +298,13 @@ def _list_awaited_parties(
     """List who must act: the owners of the tasks and, if no task blocks the case, the stage's usual actor."""
     parties = [_build_awaited_party(task, nomination, rulebook, now) for task in tasks]
     if nomination.stage in _DEFAULT_AWAITED_BY_STAGE and not any(task.blocks for task in tasks):
-        act, role = _AWAITED_IN_REVIEW if is_draft_in_review else _DEFAULT_AWAITED_BY_STAGE[nomination.stage]
+        act_name, role = _AWAITED_IN_REVIEW if is_draft_in_review else _DEFAULT_AWAITED_BY_STAGE[nomination.stage]
         scope_id = nomination.bloc_id if role is Role.BLOC_LEADER else ""
-        if act == "propose":
+        if act_name == "propose":
             scope_id = nomination.unit_id
         parties.append(
             AwaitedParty(
-                act=act,
+                act=act_name,
                 role=role,
                 scope_id=scope_id,
                 account_id="",
@@ -360,7 +368,7 @@ def explain_station_rules(
     station: Station, award: AwardRule, rulebook: Rulebook, bloc_id: str = ""
 ) -> tuple[ExplanationLine, ...]:
     decider = award.decided_by
-    source = award.decided_by_source
+    decider_citation = award.decided_by_source
     match station:
         case Station.BLOC:
             candidates_line = build_explanation_line("candidates", award.citation, who=award.candidates.value)
@@ -370,39 +378,43 @@ def explain_station_rules(
             )
             return (candidates_line, *explain_vote_rules(award_without_shares.build_bloc_ballot_rule(bloc_id, 0)))
         case Station.UNIT_DECISION:
-            return (build_explanation_line("unit_decides", source, by=decider),)
+            return (build_explanation_line("unit_decides", decider_citation, by=decider),)
         case Station.APPRAISAL:
             limit = rulebook.appraisal_limit_working_days
             return (build_explanation_line("appraisal", limit.citation, days=str(limit.value)),)
         case Station.STANDING_COMMITTEE | Station.COUNCIL:
             return explain_vote_rules(award.council_ballot)
         case Station.OPINIONS:
-            lines = [build_explanation_line("opinion_of", bodies=", ".join(group)) for group in award.opinions]
+            lines = [
+                build_explanation_line("opinion_of", bodies=", ".join(agency_group)) for agency_group in award.opinions
+            ]
             if award.publication_after_council:
                 lines.append(build_explanation_line("published_for", days=str(award.publication_after_council)))
             return tuple(lines)
         case Station.DECISION:
-            roles = ", ".join(role.value for role in award.signed_for_by)
-            decision_line = build_explanation_line("decided_by", source, by=decider, signers=roles)
+            signer_roles = ", ".join(role.value for role in award.signed_for_by)
+            decision_line = build_explanation_line("decided_by", decider_citation, by=decider, signers=signer_roles)
         case Station.FORWARDING:
-            decision_line = build_explanation_line("forwarded_to", source, by=decider)
+            decision_line = build_explanation_line("forwarded_to", decider_citation, by=decider)
 
     limit = rulebook.signing_limit_working_days
     return (decision_line, build_explanation_line("signing", limit.citation, days=str(limit.value)))
 
 
-def explain_vote_rules(rule: BallotRule) -> tuple[ExplanationLine, ...]:
+def explain_vote_rules(ballot_rule: BallotRule) -> tuple[ExplanationLine, ...]:
     lines = [
         build_explanation_line(
-            "vote_secret" if rule.secret else "vote_open",
-            rule.citation,
-            threshold=str(rule.threshold),
-            quorum=str(rule.quorum),
+            "vote_secret" if ballot_rule.secret else "vote_open",
+            ballot_rule.citation,
+            threshold=str(ballot_rule.threshold),
+            quorum=str(ballot_rule.quorum),
         )
     ]
-    if rule.quota is not None:
-        code = "quota_voted_again" if rule.second_ballots else "quota"
-        lines.append(build_explanation_line(code, rule.citation, quota=str(rule.quota), tie=rule.tie.value))
+    if ballot_rule.quota is not None:
+        code = "quota_voted_again" if ballot_rule.second_ballots else "quota"
+        lines.append(
+            build_explanation_line(code, ballot_rule.citation, quota=str(ballot_rule.quota), tie=ballot_rule.tie.value)
+        )
     return tuple(lines)
 
 
@@ -419,21 +431,21 @@ def explain_blockers(nomination: Nomination, rulebook: Rulebook) -> tuple[Explan
 
 def _explain_dossier_return(nomination: Nomination, rulebook: Rulebook) -> Iterable[ExplanationLine]:
     if nomination.stage is NominationStage.RETURNED:
-        back_to = nomination.returned_from or NominationStage.IN_BLOC
-        role = Role.BLOC_LEADER if back_to is NominationStage.IN_BLOC else Role.STANDING_OFFICER
+        resume_stage = nomination.returned_from or NominationStage.IN_BLOC
+        role = Role.BLOC_LEADER if resume_stage is NominationStage.IN_BLOC else Role.STANDING_OFFICER
         yield build_explanation_line(
             "returned", rulebook.supplement_limit_working_days.citation, by=role.value, reason=nomination.reason
         )
 
 
 def _explain_holds(nomination: Nomination, rulebook: Rulebook) -> Iterable[ExplanationLine]:
-    rule = rulebook.general_rule(GeneralRuleId.HOLD)
+    hold_rule = rulebook.general_rule(GeneralRuleId.HOLD)
     for hold in nomination.holds:
         if hold.stands:
             code = "held" if hold.closed_at is None else "held_with_fault"
             yield build_explanation_line(
                 code,
-                rule.citation if rule else None,
+                hold_rule.citation if hold_rule else None,
                 cause=hold.cause.value,
                 since=hold.opened_at.isoformat(),
                 reason=hold.reason,
@@ -441,12 +453,12 @@ def _explain_holds(nomination: Nomination, rulebook: Rulebook) -> Iterable[Expla
 
 
 def _explain_open_consultations(nomination: Nomination, rulebook: Rulebook) -> Iterable[ExplanationLine]:
-    source = get_consultation_limit(rulebook).citation
+    citation = get_consultation_limit(rulebook).citation
     for consultation in nomination.open_consultations:
         code = "agency_silent" if consultation.answer is AgencyAnswer.SILENT else "agency_awaited"
         code = "agency_awaited" if consultation.is_required else code  # nobody may go on without it
         until = consultation.due_at.isoformat()
-        yield build_explanation_line(code, source, agency=consultation.agency_name, until=until)
+        yield build_explanation_line(code, citation, agency=consultation.agency_name, until=until)
 
 
 def _explain_lateness(nomination: Nomination, rulebook: Rulebook) -> Iterable[ExplanationLine]:
@@ -467,6 +479,7 @@ class Foresight:
     """A preview of the route, papers, deadline and eligibility that the rules would give a nomination."""
 
     pack_id: str
+    """The id of the edition of the rule pack."""
     pack_sha256: str
     chosen_because: str
     route: tuple[Stop, ...]
@@ -477,19 +490,19 @@ class Foresight:
     verdict: Verdict
 
 
-def with_hypothetical_facts(stored: SubjectRecord, hypothetical: SubjectRecord) -> SubjectRecord:
+def with_hypothetical_facts(stored_record: SubjectRecord, hypothetical_record: SubjectRecord) -> SubjectRecord:
     return replace(
-        stored,
-        known_years=stored.known_years | hypothetical.known_years,
-        imported_years=stored.imported_years - hypothetical.known_years,
-        ratings=stored.ratings + hypothetical.ratings,
-        honours=stored.honours + hypothetical.honours,
-        initiatives=stored.initiatives + hypothetical.initiatives,
-        disciplines=stored.disciplines + hypothetical.disciplines,
-        holds=stored.holds + hypothetical.holds,
-        attestations=stored.attestations + hypothetical.attestations,
-        shares=stored.shares + hypothetical.shares,
-        member_honours=stored.member_honours + hypothetical.member_honours,
+        stored_record,
+        known_years=stored_record.known_years | hypothetical_record.known_years,
+        imported_years=stored_record.imported_years - hypothetical_record.known_years,
+        ratings=stored_record.ratings + hypothetical_record.ratings,
+        honours=stored_record.honours + hypothetical_record.honours,
+        initiatives=stored_record.initiatives + hypothetical_record.initiatives,
+        disciplines=stored_record.disciplines + hypothetical_record.disciplines,
+        holds=stored_record.holds + hypothetical_record.holds,
+        attestations=stored_record.attestations + hypothetical_record.attestations,
+        shares=stored_record.shares + hypothetical_record.shares,
+        member_honours=stored_record.member_honours + hypothetical_record.member_honours,
     )
 
 
@@ -516,12 +529,12 @@ def preview_route_and_eligibility(
     )
 
 
-def list_facts_needed_for_award(claim: Claim, subject: SubjectKind, rulebook: Rulebook) -> tuple[str, ...]:
+def list_facts_needed_for_award(claim: Claim, subject_kind: SubjectKind, rulebook: Rulebook) -> tuple[str, ...]:
     """List the facts relevant to a claim, such as ``rating:2023``, in the order of the rules.
 
     These are the facts that would change the verdict on an empty record. Raises AwardUnknown.
     """
-    empty_record = SubjectRecord("", subject, "", "")
+    empty_record = SubjectRecord(subject_id="", kind=subject_kind, name="", unit_id="")
     needed_facts: list[str] = []
     for finding in judge_eligibility(empty_record, claim, rulebook).findings:
         needed_facts.extend(fact for fact in finding.would_change if not fact.startswith("paper:"))

@@ -28,7 +28,7 @@ _PROPOSAL_TAGS = list_audit_tags(NominationAct.PROPOSE)
 _DRAFT_TAGS = list_audit_tags(NominationAct.PLACE_ON_DECISION)
 CITATION_TAGS = {*APPRAISAL_TAGS, *_PROPOSAL_TAGS, *_DRAFT_TAGS, *list_audit_tags(NominationAct.RESUBMIT)}
 """The audit tags of the acts from which a case's citation follows."""
-_BEFORE_THE_PASS = {
+_STAGES_BEFORE_PASSED_APPRAISAL = {
     NominationStage.IN_BLOC,
     NominationStage.IN_BALLOT,
     NominationStage.AWAITING_FRESH_BALLOT,
@@ -42,11 +42,12 @@ class VoteResult:
     """The result of one body's vote on a case. The five counts add up to the number of its members."""
 
     body: Station
+    """The reviewing body: the bloc, the council or its standing committee."""
     chain: str
     """The round or the sitting."""
     result: LineResult
     of: int
-    """The base of the share in favour. Some rules leave the recused out of it."""
+    """The number of voters on which the share in favour is based. Some rules leave the recused out of it."""
     yes: int
     no: int
     abstain: int
@@ -121,11 +122,12 @@ class CaseSummary:
     year: int
     is_school_year: bool
     merit: str
-    """The sentence for the certificate."""
+    """The citation for the certificate."""
     results: str
     """The achievement in the unit's own words."""
     votes: tuple[VoteResult, ...]
     unclear: PassWithUnprovenConditions | None
+    """The conditions that the appraisal passed without proof; None if there were none."""
     grant: AwardGrant | None
     stage: NominationStage = NominationStage.NEW
     needs_vote: bool = True
@@ -137,53 +139,57 @@ class CaseSummary:
     """The review of its decision. Only for the central offices."""
 
 
-def map_ballot_ids(voters: BlocRound | Sitting) -> dict[str, str]:
+def map_ballot_ids(voting_body: BlocRound | Sitting) -> dict[str, str]:
     """Map each counted nomination's id to the id of its deciding ballot: a second, per-item or whole-list ballot."""
-    if (tally := voters.tally) is None:
+    if (tally := voting_body.tally) is None:
         return {}
 
     def find_item_ballot_id(nomination_id: str) -> str:
-        item_vote = find_item_vote(voters, nomination_id) if isinstance(voters, Sitting) else None
+        item_vote = find_item_vote(voting_body, nomination_id) if isinstance(voting_body, Sitting) else None
         return item_vote.ballot_id if item_vote else ""
 
     return {
-        line.nomination_id: line.ballot_id or find_item_ballot_id(line.nomination_id) or tally.ballot_id
-        for line in tally.counted_lines
+        candidate_tally.nomination_id: candidate_tally.ballot_id
+        or find_item_ballot_id(candidate_tally.nomination_id)
+        or tally.ballot_id
+        for candidate_tally in tally.counted_lines
     }
 
 
 def map_vote_results(
-    voters: BlocRound | Sitting, lines: Iterable[LineMinutes], count_times: Mapping[str, datetime]
+    voting_body: BlocRound | Sitting,
+    candidate_minutes: Iterable[LineMinutes],
+    count_times_by_ballot_id: Mapping[str, datetime],
 ) -> dict[str, VoteResult]:
-    """Map each nomination of the minutes to its result. ``count_times`` are by ballot id."""
-    if (tally := voters.tally) is None:
+    """Map each nomination of the minutes to its result. ``count_times_by_ballot_id`` are by ballot id."""
+    if (tally := voting_body.tally) is None:
         return {}
 
-    body = voters.body if isinstance(voters, Sitting) else Station.BLOC
-    ballot_ids = map_ballot_ids(voters)
-    recusal_counts = {line.nomination_id: line.recused for line in tally.lines}
+    station = voting_body.body if isinstance(voting_body, Sitting) else Station.BLOC
+    ballot_ids_by_nomination_id = map_ballot_ids(voting_body)
+    recusal_counts_by_nomination_id = {candidate.nomination_id: candidate.recused for candidate in tally.lines}
 
-    def build_result(line: LineMinutes) -> VoteResult:
-        ballot_id = ballot_ids[line.nomination_id]
-        recusal_count = recusal_counts[line.nomination_id]
-        paper_count = find_paper_count(voters.paper_counts, ballot_id)
-        electorate = tally.get_electorate(tally.line(line.nomination_id))
+    def build_result(candidate: LineMinutes) -> VoteResult:
+        ballot_id = ballot_ids_by_nomination_id[candidate.nomination_id]
+        recusal_count = recusal_counts_by_nomination_id[candidate.nomination_id]
+        paper_count = find_paper_count(voting_body.paper_counts, ballot_id)
+        electorate = tally.get_electorate(tally.line(candidate.nomination_id))
         return VoteResult(
-            body=body,
-            chain=voters.chain,
-            result=line.result,
-            of=line.of,
-            yes=line.yes,
-            no=line.no,
-            abstain=line.abstain,
+            body=station,
+            chain=voting_body.chain,
+            result=candidate.result,
+            of=candidate.of,
+            yes=candidate.yes,
+            no=candidate.no,
+            abstain=candidate.abstain,
             recused=recusal_count,
-            not_cast=electorate - line.yes - line.no - line.abstain - recusal_count,
-            counted_at=paper_count.held_at if paper_count else count_times.get(ballot_id),
+            not_cast=electorate - candidate.yes - candidate.no - candidate.abstain - recusal_count,
+            counted_at=paper_count.held_at if paper_count else count_times_by_ballot_id.get(ballot_id),
             is_from_paper=paper_count is not None,
-            spoilt=line.invalid,
+            spoilt=candidate.invalid,
         )
 
-    return {line.nomination_id: build_result(line) for line in lines}
+    return {candidate.nomination_id: build_result(candidate) for candidate in candidate_minutes}
 
 
 def is_vote_superseded(case: Nomination, vote: VoteResult) -> bool:
@@ -192,12 +198,12 @@ def is_vote_superseded(case: Nomination, vote: VoteResult) -> bool:
         is_on_fresh_ballot = case.stage is NominationStage.IN_BALLOT and vote.result not in OPEN_TIE_RESULTS
         is_voted_anew = is_on_fresh_ballot or case.stage is NominationStage.AWAITING_FRESH_BALLOT
         return is_voted_anew or case.has_lost_lead or case.outcome == Outcome.NOT_TOP_SCORER
-    return (case.returned_from or case.stage) in {*_BEFORE_THE_PASS, NominationStage.AWAITING_COUNCIL}
+    return (case.returned_from or case.stage) in {*_STAGES_BEFORE_PASSED_APPRAISAL, NominationStage.AWAITING_COUNCIL}
 
 
 def find_valid_appraisal_entry(case: Nomination, entries: Sequence[Entry]) -> Entry | None:
     """Return the audit entry of the last passed appraisal, or None if another is needed. ``entries`` are in order."""
-    if (case.returned_from or case.stage) in _BEFORE_THE_PASS:
+    if (case.returned_from or case.stage) in _STAGES_BEFORE_PASSED_APPRAISAL:
         return None
     return next((entry for entry in reversed(entries) if entry.tag in APPRAISAL_TAGS), None)
 
@@ -213,8 +219,8 @@ def list_drafts_since_own_citation(entries: Sequence[Entry]) -> list[str]:
     return draft_chains
 
 
-def find_pass_with_unproven_conditions(appraisal: Entry | None) -> PassWithUnprovenConditions | None:
-    if appraisal is None or appraisal.facts.get("verdict", Answer.ELIGIBLE) == Answer.ELIGIBLE:
+def find_pass_with_unproven_conditions(appraisal_entry: Entry | None) -> PassWithUnprovenConditions | None:
+    if appraisal_entry is None or appraisal_entry.facts.get("verdict", Answer.ELIGIBLE) == Answer.ELIGIBLE:
         return None
-    needed_facts = tuple(filter(None, appraisal.facts.get("open_questions", "").split(", ")))
-    return PassWithUnprovenConditions(needed_facts, appraisal.account_name, appraisal.reason)
+    needed_facts = tuple(filter(None, appraisal_entry.facts.get("open_questions", "").split(", ")))
+    return PassWithUnprovenConditions(needed_facts, appraisal_entry.account_name, appraisal_entry.reason)

@@ -43,13 +43,13 @@ def recompute_clock(nomination: Nomination, since: datetime, rulebook: Rulebook)
     """Return the stage's time limit as if it had begun at ``since``, with the pauses for the holds of this stage."""
     clock = start_stage_clock(nomination.stage, since, rulebook)
 
-    change_times = set()
+    hold_change_times = set()
     for hold in nomination.holds:
-        change_times.add(max(hold.opened_at, nomination.stage_since))
+        hold_change_times.add(max(hold.opened_at, nomination.stage_since))
         if hold.closed_at:
-            change_times.add(max(hold.closed_at, nomination.stage_since))
+            hold_change_times.add(max(hold.closed_at, nomination.stage_since))
 
-    for at in sorted(change_times):
+    for at in sorted(hold_change_times):
         is_held = _was_held_at(nomination, at)
         clock = pause_clock(clock, at, rulebook) if is_held else resume_clock(clock, at, rulebook)
     return clock
@@ -67,7 +67,7 @@ def pause_clock(clock: Clock, at: datetime, rulebook: Rulebook) -> Clock:
     """Pause a clock, saving the working days that are left. One that is not running is unchanged."""
     if clock.due_at is None:
         return clock
-    return Clock(None, clock.because, count_working_days(at, clock.due_at, rulebook))
+    return Clock(due_at=None, because=clock.because, left=count_working_days(at, clock.due_at, rulebook))
 
 
 def resume_clock(clock: Clock, at: datetime, rulebook: Rulebook) -> Clock:
@@ -87,23 +87,23 @@ def _find_stage_limit(stage: NominationStage, rulebook: Rulebook) -> Limit | Non
     return rulebook.limit(_OPTIONAL_LIMITS_BY_STAGE.get(stage, ""))
 
 
-def find_max_time_at_stage(stage: NominationStage, rulebook: Rulebook, signing_restarts: int = 0) -> Limit | None:
+def find_max_time_at_stage(stage: NominationStage, rulebook: Rulebook, signing_restart_count: int = 0) -> Limit | None:
     """Return the time limit of a stage, including those that a decision's clock enforces.
 
-    ``signing_restarts`` is how often the review of the draft starts the signing limit anew.
+    ``signing_restart_count`` is how often the review of the draft starts the signing limit anew.
     """
     if stage is NominationStage.IN_SIGNING:  # until it is issued
         signing_limit = rulebook.signing_limit_working_days
         issue_limit = find_time_limit("issue", rulebook)
-        signing_days = signing_limit.value * (1 + signing_restarts)
+        signing_days = signing_limit.value * (1 + signing_restart_count)
         return replace(signing_limit, value=signing_days + (issue_limit.value if issue_limit else 0))
     return _find_stage_limit(stage, rulebook)
 
 
 def find_time_limit(limit_name: str, rulebook: Rulebook) -> Limit | None:
     """Find the limit for a complaint, correction, recovery or issue, preferring working to calendar days."""
-    in_working_days = rulebook.limit(f"{limit_name}_limit_working_days")
-    return in_working_days or rulebook.limit(f"{limit_name}_limit_days")
+    working_day_limit = rulebook.limit(f"{limit_name}_limit_working_days")
+    return working_day_limit or rulebook.limit(f"{limit_name}_limit_days")
 
 
 def compute_deadline(at: datetime, limit: Limit, rulebook: Rulebook) -> datetime:
@@ -146,28 +146,29 @@ class ExplanationLine:
 
     code: str
     facts: tuple[tuple[str, str], ...] = ()
+    """The values of the message's placeholders."""
     source: str = ""
     confirmed: bool = False
 
 
-def build_explanation_line(code: str, citation: Citation | None = None, **facts: str) -> ExplanationLine:
+def build_explanation_line(code: str, citation: Citation | None = None, **params: str) -> ExplanationLine:
     if citation is None:
-        return ExplanationLine(code, tuple(facts.items()))
-    return ExplanationLine(code, tuple(facts.items()), citation.source, citation.confirmed)
+        return ExplanationLine(code, tuple(params.items()))
+    return ExplanationLine(code, tuple(params.items()), citation.source, citation.confirmed)
 
 
 def explain_time_limits(nomination: Nomination, rulebook: Rulebook, now: datetime) -> tuple[ExplanationLine, ...]:
     if nomination.is_closed:
         return ()
 
-    source = build_time_limit_citation(rulebook, nomination.due_because) if nomination.due_because else None
+    citation = build_time_limit_citation(rulebook, nomination.due_because) if nomination.due_because else None
     if nomination.clock_left is not None:
-        return (build_explanation_line("clock_stopped", source, days=str(nomination.clock_left)),)
+        return (build_explanation_line("clock_stopped", citation, days=str(nomination.clock_left)),)
     if nomination.due_at is None:
         return (build_explanation_line("clock_none"),)
 
     code = "clock_overdue" if nomination.due_at < now else "clock_runs"
-    deadline_line = build_explanation_line(code, source, until=nomination.due_at.isoformat())
+    deadline_line = build_explanation_line(code, citation, until=nomination.due_at.isoformat())
     if nomination.stage is NominationStage.RETURNED:
         # The unit's limit runs now. The body's limit restarts when the dossier is resubmitted.
         return (deadline_line, build_explanation_line("clock_stopped_returned"))

@@ -26,14 +26,14 @@ def apply_nomination_act(
     nomination_act: NominationAct,
     act: Act,
     *,
-    to: NominationStage | None = None,
+    next_stage: NominationStage | None = None,
     outcome: str = "",
     apply_effects: ApplyEffects[Nomination] = Change,
     role_scopes: Scopes | None = None,
 ) -> Step[Nomination]:
     """Apply an act to the nomination, and return the new state with its audit entry.
 
-    ``to`` overrides the next stage, and ``outcome`` the one in ``DEFAULT_OUTCOMES``. ``apply_effects`` makes the
+    ``next_stage`` overrides the next stage, and ``outcome`` the one in ``DEFAULT_OUTCOMES``. ``apply_effects`` makes the
     act's other changes. Raises as :meth:`Procedure.permit` does, and CaseHeld or DossierDestroyed.
     """
     scopes = build_role_scopes(nomination) if role_scopes is None else role_scopes
@@ -44,25 +44,25 @@ def apply_nomination_act(
     _check_refusal_allows_resubmit(nomination, nomination_act)
     check_not_on_hold(nomination, nomination_act)
 
-    to = to or permission.transition.to or get_next_route_stage(nomination, nomination_act)
+    next_stage = next_stage or permission.transition.to or get_next_route_stage(nomination, nomination_act)
     added_papers = act.attachments if nomination_act in ACTS_ADDING_PAPERS else ()
     moved_case = reset_undisclosed_fields(
         nomination,
-        lambda field: field.stages is not None and to not in field.stages,
-        stage=to,
-        returned_from=find_stage_after_resubmission(nomination, to),
+        lambda disclosure: disclosure.stages is not None and next_stage not in disclosure.stages,
+        stage=next_stage,
+        returned_from=find_stage_after_resubmission(nomination, next_stage),
         dossier=merge_dossier_papers(nomination.dossier, added_papers),
         proposed_at=act.at if nomination_act is NominationAct.PROPOSE else nomination.proposed_at,
         sitting_id="" if nomination_act in {NominationAct.PROPOSE, *ACTS_LEAVING_AGENDA} else nomination.sitting_id,
     )
-    if act_sets_outcome(nomination_act, nomination.stage, to):
+    if act_sets_outcome(nomination_act, nomination.stage, next_stage):
         outcome = str(outcome or DEFAULT_OUTCOMES.get(nomination_act) or "")
         moved_case = replace(
             moved_case, outcome=outcome, reason=act.reason if nomination_act in DEFAULT_OUTCOMES else ""
         )
 
     change = apply_effects(moved_case)
-    return build_case_step(nomination, change.state, permission, act, dict(change.facts), to=to)
+    return build_case_step(nomination, change.state, permission, act, dict(change.facts), to=next_stage)
 
 
 DEFAULT_OUTCOMES: Mapping[NominationAct, Outcome | None] = {
@@ -138,12 +138,12 @@ ACTS_BLOCKED_BY_HOLD = frozenset(
 def check_not_on_hold(nomination: Nomination, nomination_act: NominationAct) -> None:
     """Raise CaseHeld. A lost lead leaves a case in its draft, where the final check stops all but a signed paper."""
     is_in_draft = nomination.stage is NominationStage.IN_SIGNING
-    holds = (
+    blocking_holds = (
         hold for hold in nomination.holds if hold.stands and not (is_in_draft and hold.cause is HoldCause.LEAD_LOST)
     )
-    if nomination_act in ACTS_BLOCKED_BY_HOLD and (blocking_hold := next(holds, None)):
-        is_by_unit = nomination_act is NominationAct.RECORD_UNIT_DECISION
-        cause = HoldCause.UNSAID if is_by_unit else blocking_hold.cause
+    if nomination_act in ACTS_BLOCKED_BY_HOLD and (blocking_hold := next(blocking_holds, None)):
+        is_act_of_unit = nomination_act is NominationAct.RECORD_UNIT_DECISION
+        cause = HoldCause.UNSAID if is_act_of_unit else blocking_hold.cause
         raise errors.CaseHeld(nomination=nomination.id, cause=cause.value, act=nomination_act.value)
 
 

@@ -11,7 +11,7 @@ from suyton.domain.rules.rulebook import Rulebook
 
 
 def update_candidates_after_score_correction(
-    round_: BlocRound, passed_over: Iterable[Candidate], at: datetime, rulebook: Rulebook
+    round_: BlocRound, excluded_candidates: Iterable[Candidate], at: datetime, rulebook: Rulebook
 ) -> BlocRound:
     """Readmit the nominations whose units now lead the bloc, and remove the others from an open first ballot."""
 
@@ -21,5 +21,5 @@ def update_candidates_after_score_correction(
     is_first_ballot_open = round_.stage is RoundStage.BALLOTING and round_.second is None
     candidates = list_unwithdrawn_candidates(round_) if is_first_ballot_open else ()
     new_withdrawals = (Withdrawal(candidate, at, is_displaced=True) for candidate in candidates if not leads(candidate))
-    readmitted_ids = tuple(candidate.nomination_id for candidate in passed_over if leads(candidate))
+    readmitted_ids = tuple(candidate.nomination_id for candidate in excluded_candidates if leads(candidate))
     return replace(round_, withdrawn=(*round_.withdrawn, *new_withdrawals), readmitted=readmitted_ids)

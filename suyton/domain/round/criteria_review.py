@@ -40,13 +40,16 @@ class PlaceWithout:
 
     unit_name: str
     place: int
+    """The rank by the total score."""
     without: int
+    """The rank without the criterion."""
 
 
 @dataclass(frozen=True)
 class WeighedCriterion:
     criterion: Criterion
     lowest: Decimal
+    """The lowest adopted points of any unit."""
     highest: Decimal
     """The highest adopted points of any unit."""
     checked_otherwise: tuple[UnitRemark, ...]
@@ -54,25 +57,28 @@ class WeighedCriterion:
     argued: tuple[UnitRemark, ...]
     """The units' disputes, and the conference's reasons for changing points."""
     moves: tuple[PlaceWithout, ...]
+    """The units that would have another rank without this criterion."""
     advice: CriterionAdvice
 
 
-def analyse_score_criteria(round_: BlocRound, sheets: Mapping[str, ScoreSheet]) -> Iterator[WeighedCriterion]:
-    """Analyse each criterion from ``sheets``, keyed by hash; yield nothing before sheets are adopted."""
+def analyse_score_criteria(round_: BlocRound, sheets_by_hash: Mapping[str, ScoreSheet]) -> Iterator[WeighedCriterion]:
+    """Analyse each criterion from ``sheets_by_hash``, keyed by hash; yield nothing before sheets are adopted."""
     table = round_.table
-    final_points = {line: line.final_sheet.points for line in round_.scores if line.final_sheet}
-    if table is None or not final_points:
+    final_points_by_unit_score = {
+        unit_score: unit_score.final_sheet.points for unit_score in round_.scores if unit_score.final_sheet
+    }
+    if table is None or not final_points_by_unit_score:
         return
 
-    lines = list(final_points)
-    ranks = _rank_by_totals(table, final_points.values())
+    unit_scores = list(final_points_by_unit_score)
+    ranks = _rank_by_totals(table, final_points_by_unit_score.values())
     for position, criterion in enumerate(table.criteria):
-        check_remarks = tuple(_list_cross_check_remarks(table, position, lines, sheets))
-        dispute_remarks = tuple(_list_dispute_remarks(table, position, lines))
-        adoption_remarks = tuple(_list_adoption_remarks(position, lines, sheets))
-        distinct_points = {points[position] for points in final_points.values()}
+        check_remarks = tuple(_list_cross_check_remarks(table, position, unit_scores, sheets_by_hash))
+        dispute_remarks = tuple(_list_dispute_remarks(table, position, unit_scores))
+        adoption_remarks = tuple(_list_adoption_remarks(position, unit_scores, sheets_by_hash))
+        distinct_points = {points[position] for points in final_points_by_unit_score.values()}
 
-        is_often_changed_by_checkers = 2 * len(check_remarks) >= len(lines)
+        is_often_changed_by_checkers = 2 * len(check_remarks) >= len(unit_scores)
         do_all_units_score_alike = len(distinct_points) == 1
         advice = CriterionAdvice.KEEP
         if dispute_remarks or is_often_changed_by_checkers:
@@ -86,49 +92,58 @@ def analyse_score_criteria(round_: BlocRound, sheets: Mapping[str, ScoreSheet]) 
             highest=max(distinct_points),
             checked_otherwise=check_remarks,
             argued=dispute_remarks + adoption_remarks,
-            moves=tuple(_list_rank_changes(table, position, final_points, ranks)),
+            moves=tuple(_list_rank_changes(table, position, final_points_by_unit_score, ranks)),
             advice=advice,
         )
 
 
 def _list_cross_check_remarks(
-    table: ScoreTable, position: int, lines: Sequence[ScoreLine], sheets: Mapping[str, ScoreSheet]
+    table: ScoreTable, position: int, unit_scores: Sequence[ScoreLine], sheets_by_hash: Mapping[str, ScoreSheet]
 ) -> Iterator[UnitRemark]:
     """Yield the reason of each cross-check that changed the points of the criterion at ``position``."""
-    for line in lines:
-        if line.cross_sheet and table.criteria[position] in list_cross_check_changes(table, line):
-            yield UnitRemark(line.unit_name, sheets[line.cross_sheet.sha256].lines[position].reason)
+    for unit_score in unit_scores:
+        if unit_score.cross_sheet and table.criteria[position] in list_cross_check_changes(table, unit_score):
+            yield UnitRemark(unit_score.unit_name, sheets_by_hash[unit_score.cross_sheet.sha256].lines[position].reason)
 
 
-def _list_dispute_remarks(table: ScoreTable, position: int, lines: Sequence[ScoreLine]) -> Iterator[UnitRemark]:
+def _list_dispute_remarks(table: ScoreTable, position: int, unit_scores: Sequence[ScoreLine]) -> Iterator[UnitRemark]:
     """Yield the reason of each dispute of the criterion at ``position``, or of a whole check that changed it."""
     criterion = table.criteria[position]
-    for line in lines:
-        for dispute in line.disputes:
-            is_implied = not dispute.criterion and criterion in list_cross_check_changes(table, line)
+    for unit_score in unit_scores:
+        for dispute in unit_score.disputes:
+            is_implied = not dispute.criterion and criterion in list_cross_check_changes(table, unit_score)
             if dispute.criterion == criterion.code or is_implied:
-                yield UnitRemark(line.unit_name, dispute.reason)
+                yield UnitRemark(unit_score.unit_name, dispute.reason)
 
 
 def _list_adoption_remarks(
-    position: int, lines: Sequence[ScoreLine], sheets: Mapping[str, ScoreSheet]
+    position: int, unit_scores: Sequence[ScoreLine], sheets_by_hash: Mapping[str, ScoreSheet]
 ) -> Iterator[UnitRemark]:
     """Yield the reason of each adopted sheet that changed the points of the criterion at ``position``."""
-    for line in lines:
-        final_sheet = line.final_sheet
-        if final_sheet and line.latest_sheet and line.latest_sheet.points[position] != final_sheet.points[position]:
-            yield UnitRemark(line.unit_name, sheets[final_sheet.sha256].lines[position].reason)
+    for unit_score in unit_scores:
+        final_sheet = unit_score.final_sheet
+        if (
+            final_sheet
+            and unit_score.latest_sheet
+            and unit_score.latest_sheet.points[position] != final_sheet.points[position]
+        ):
+            yield UnitRemark(unit_score.unit_name, sheets_by_hash[final_sheet.sha256].lines[position].reason)
 
 
 def _list_rank_changes(
-    table: ScoreTable, position: int, final_points: Mapping[ScoreLine, Sequence[Decimal]], ranks: Sequence[int]
+    table: ScoreTable,
+    position: int,
+    final_points_by_unit_score: Mapping[ScoreLine, Sequence[Decimal]],
+    ranks: Sequence[int],
 ) -> Iterator[PlaceWithout]:
     """Yield each unit that would have another rank without the criterion at ``position``."""
-    remaining_points = [(*points[:position], ZERO, *points[position + 1 :]) for points in final_points.values()]
+    remaining_points = [
+        (*points[:position], ZERO, *points[position + 1 :]) for points in final_points_by_unit_score.values()
+    ]
     new_ranks = _rank_by_totals(table, remaining_points)
-    for line, rank, new_rank in zip(final_points, ranks, new_ranks, strict=True):
+    for unit_score, rank, new_rank in zip(final_points_by_unit_score, ranks, new_ranks, strict=True):
         if rank != new_rank:
-            yield PlaceWithout(line.unit_name, rank, new_rank)
+            yield PlaceWithout(unit_score.unit_name, rank, new_rank)
 
 
 def _rank_by_totals(table: ScoreTable, points_of_units: Iterable[Sequence[Decimal]]) -> list[int]:

@@ -12,38 +12,46 @@ from suyton.domain.round.state import BlocRound
 from suyton.domain.units.organisation import BlocYear
 
 
-def change_members(round_: BlocRound, plan: BlocYear, new_names: Mapping[str, str]) -> Change[BlocRound]:
+def change_members(
+    round_: BlocRound, bloc_year: BlocYear, new_names_by_unit_id: Mapping[str, str]
+) -> Change[BlocRound]:
     """Give the round these members and leaders. A unit that leaves loses its scores, and checks no other unit."""
-    staying_lines = [line for line in round_.scores if line.unit_id in plan.member_unit_ids]
-    departed_lines = [line for line in round_.scores if line not in staying_lines]
-    new_lines = [
-        ScoreLine(unit_id, new_names.get(unit_id, unit_id))
-        for unit_id in plan.member_unit_ids
+    staying_members = [unit_score for unit_score in round_.scores if unit_score.unit_id in bloc_year.member_unit_ids]
+    departed_members = [unit_score for unit_score in round_.scores if unit_score not in staying_members]
+    new_members = [
+        ScoreLine(unit_id, new_names_by_unit_id.get(unit_id, unit_id))
+        for unit_id in bloc_year.member_unit_ids
         if not round_.find_line(unit_id)
     ]
-    if (new_lines or departed_lines) and round_.stage not in STAGES_BEFORE_ADOPTION:
+    if (new_members or departed_members) and round_.stage not in STAGES_BEFORE_ADOPTION:
         raise errors.MembersSettled()
 
-    lines = (line if line.checker in plan.member_unit_ids else replace(line, checker="") for line in staying_lines)
+    updated_members = (
+        unit_score if unit_score.checker in bloc_year.member_unit_ids else replace(unit_score, checker="")
+        for unit_score in staying_members
+    )
     after = replace(
-        round_, scores=(*lines, *new_lines), leader_unit_id=plan.leader_unit_id, deputy_unit_id=plan.deputy_unit_id
+        round_,
+        scores=(*updated_members, *new_members),
+        leader_unit_id=bloc_year.leader_unit_id,
+        deputy_unit_id=bloc_year.deputy_unit_id,
     )
     if after == round_:
         raise errors.MembersUnchanged()
 
-    facts = {
-        "joined": "; ".join(line.unit_name for line in new_lines),
-        "departed": "; ".join(line.unit_name for line in departed_lines),
+    details = {
+        "joined": "; ".join(unit_score.unit_name for unit_score in new_members),
+        "departed": "; ".join(unit_score.unit_name for unit_score in departed_members),
     }
-    if plan.leader_unit_id != round_.leader_unit_id:
-        facts["new_leader"] = after.line(plan.leader_unit_id).unit_name
-    if plan.deputy_unit_id != round_.deputy_unit_id:
-        facts["new_deputy"] = after.line(plan.deputy_unit_id).unit_name
-    return Change(after, drop_empty_values(facts))
+    if bloc_year.leader_unit_id != round_.leader_unit_id:
+        details["new_leader"] = after.line(bloc_year.leader_unit_id).unit_name
+    if bloc_year.deputy_unit_id != round_.deputy_unit_id:
+        details["new_deputy"] = after.line(bloc_year.deputy_unit_id).unit_name
+    return Change(after, drop_empty_values(details))
 
 
 def describe_bloc_year(round_: BlocRound) -> BlocYear:
-    unit_ids = tuple(line.unit_id for line in round_.scores)
+    unit_ids = tuple(unit_score.unit_id for unit_score in round_.scores)
     return BlocYear(
         bloc_id=round_.bloc_id,
         year=round_.year,
@@ -53,9 +61,9 @@ def describe_bloc_year(round_: BlocRound) -> BlocYear:
     )
 
 
-def check_no_nomination_stranded(round_: BlocRound, plan: BlocYear, nominations: Iterable[Nomination]) -> None:
+def check_no_nomination_stranded(round_: BlocRound, bloc_year: BlocYear, nominations: Iterable[Nomination]) -> None:
     """Raise MemberHasNominations if a unit would leave an open nomination behind."""
     proposing_unit_ids = {case.unit_id for case in nominations if not case.is_closed}
-    for line in round_.scores:
-        if line.unit_id in proposing_unit_ids and line.unit_id not in plan.member_unit_ids:
-            raise errors.MemberHasNominations(unit=line.unit_name)
+    for unit_score in round_.scores:
+        if unit_score.unit_id in proposing_unit_ids and unit_score.unit_id not in bloc_year.member_unit_ids:
+            raise errors.MemberHasNominations(unit=unit_score.unit_name)

@@ -12,7 +12,7 @@ from suyton.domain.nomination.list_acts import AddressedAct, ListAct
 from suyton.domain.nomination.procedure import NominationAct, NominationStage, is_allowed_at
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.round.procedure import RoundAct, RoundStage
-from suyton.domain.round.quota_places import PlaceCause, list_places
+from suyton.domain.round.quota_places import ResultCause, list_candidate_results
 from suyton.domain.round.state import BlocRound, awaits_dossier
 from suyton.domain.signals import ListChange, Signals
 
@@ -26,8 +26,8 @@ _ACT_BY_VOTE_RESULT = {
     LineResult.TIE_LOST: (NominationAct.NOT_ACCLAIM, Outcome.BLOC_TIE_LOST),
 }
 _REASON_BY_LOST_TIE = {
-    PlaceCause.SCORES: incidents.TIE_LOST_ON_SCORES,
-    PlaceCause.SECOND_BALLOT: incidents.TIE_LOST_IN_BALLOT,
+    ResultCause.SCORES: incidents.TIE_LOST_ON_SCORES,
+    ResultCause.SECOND_BALLOT: incidents.TIE_LOST_IN_BALLOT,
 }
 _COUNTING_ACTS = {
     *(RoundAct.RECORD_COUNT, RoundAct.RECORD_TIE, RoundAct.BREAK_TIE),
@@ -80,10 +80,10 @@ def _derive_signals_of_corrected_scores(before: BlocRound, round_: BlocRound) ->
 
 def list_acts_on_ballot_opening(round_: BlocRound, nominations: Sequence[Nomination]) -> Iterator[AddressedAct]:
     """Yield the acts that put nominations on an opened ballot, or exclude them from it."""
-    count = find_paper_count(round_.paper_counts, round_.ballot_id)
-    if count and count.follows_minutes:
+    paper_count = find_paper_count(round_.paper_counts, round_.ballot_id)
+    if paper_count and paper_count.follows_minutes:
         for case in nominations:
-            for act in _list_acts_of_minutes(round_, count, case):
+            for act in _list_acts_of_minutes(round_, paper_count, case):
                 yield case.id, act
         return
 
@@ -102,28 +102,30 @@ def list_acts_on_ballot_opening(round_: BlocRound, nominations: Sequence[Nominat
             yield case.id, _build_not_endorsed_act(round_, incidents.NOT_TOP_SCORER, Outcome.NOT_TOP_SCORER)
 
 
-def _list_acts_of_minutes(round_: BlocRound, count: PaperCount, case: Nomination) -> Iterator[ListAct]:
+def _list_acts_of_minutes(round_: BlocRound, paper_count: PaperCount, case: Nomination) -> Iterator[ListAct]:
     """Yield what the confirmation of a count from paper does to one nomination, before the tally is recorded."""
-    is_put_on_ballot = case.id in count.called_ids
-    row = count.find_votes(case.id)
+    is_put_on_ballot = case.id in paper_count.called_ids
+    votes_in_minutes = paper_count.find_votes(case.id)
     if is_put_on_ballot:
-        yield _build_placing_by_minutes(round_, count, case)
-    elif row and count.replaces and is_allowed_at(NominationAct.NOTE_NEW_COUNT, case.stage):
-        facts = {"yes": str(row.yes)} | build_paper_count_facts(round_.paper_counts, count.ballot_id)
-        yield _build_nomination_act(round_, NominationAct.NOTE_NEW_COUNT, count.reason, facts=facts)
+        yield _build_placing_by_minutes(round_, paper_count, case)
+    elif votes_in_minutes and paper_count.replaces and is_allowed_at(NominationAct.NOTE_NEW_COUNT, case.stage):
+        details = {"yes": str(votes_in_minutes.yes)} | build_paper_count_facts(
+            round_.paper_counts, paper_count.ballot_id
+        )
+        yield _build_nomination_act(round_, NominationAct.NOTE_NEW_COUNT, paper_count.reason, details=details)
 
     is_first_ballot = round_.second is None
     if not is_first_ballot:
         return
     if case.id in round_.excluded and case.stage is NominationStage.IN_BLOC and not is_put_on_ballot:
         yield _build_not_endorsed_act(round_, incidents.NOT_TOP_SCORER, Outcome.NOT_TOP_SCORER)
-    elif case.id in count.not_voted_on and (is_put_on_ballot or case.stage in _STAGES_WITHOUT_RESULT):
-        yield _build_not_endorsed_act(round_, count.reason, Outcome.NOT_ACCLAIMED)
+    elif case.id in paper_count.not_voted_on and (is_put_on_ballot or case.stage in _STAGES_WITHOUT_RESULT):
+        yield _build_not_endorsed_act(round_, paper_count.reason, Outcome.NOT_ACCLAIMED)
 
 
-def _build_placing_by_minutes(round_: BlocRound, count: PaperCount, case: Nomination) -> ListAct:
-    if count.replaces:
-        return _build_nomination_act(round_, NominationAct.PLACE_BY_MINUTES, count.reason)
+def _build_placing_by_minutes(round_: BlocRound, paper_count: PaperCount, case: Nomination) -> ListAct:
+    if paper_count.replaces:
+        return _build_nomination_act(round_, NominationAct.PLACE_BY_MINUTES, paper_count.reason)
     if case.is_held or case.is_returned_by_bloc:
         return _build_nomination_act(round_, NominationAct.PLACE_BY_MINUTES)
     # A case that simply waits joins as it would online, under the audit tag that released programs know.
@@ -138,8 +140,8 @@ def list_acts_on_late_dossier(round_: BlocRound, case: Nomination) -> Iterator[A
         return
 
     acts = [_build_nomination_act(round_, NominationAct.PLACE_BY_MINUTES)]
-    acts_by_id = dict(list_acts_on_count(round_, round_.tally)) if round_.tally else {}
-    if result_act := acts_by_id.get(case.id):
+    count_acts_by_id = dict(list_acts_on_count(round_, round_.tally)) if round_.tally else {}
+    if result_act := count_acts_by_id.get(case.id):
         acts.append(result_act)
         if round_.is_closed and result_act.act is NominationAct.ACCLAIM:
             acts.append(_build_report_act(round_))
@@ -158,21 +160,23 @@ def list_acts_on_count(round_: BlocRound, tally: Tally) -> Iterator[AddressedAct
     void_acts_by_id = dict(_list_acts_on_void_revote(round_))
     yield from void_acts_by_id.items()
 
-    # The tally calls a tie that was lost on scores or in a second ballot “over quota”; `place.result` corrects that.
-    lost_tie_causes = {
-        place.line: place.cause for place in list_places(round_) if place.result is not place.line.result
+    # The tally calls a tie that was lost on scores or in a second ballot “over quota”; `ExplainedResult.result` corrects that.
+    lost_tie_causes_by_tally = {
+        candidate_result.line: candidate_result.cause
+        for candidate_result in list_candidate_results(round_)
+        if candidate_result.result is not candidate_result.line.result
     }
-    for line in ties.list_open_ties(tally) or tally.lines:
-        if line.nomination_id in void_acts_by_id:
+    for candidate_tally in ties.list_open_ties(tally) or tally.lines:
+        if candidate_tally.nomination_id in void_acts_by_id:
             continue
-        act, outcome = _ACT_BY_VOTE_RESULT[line.result]
-        reason = incidents.format_reason_for_losing_vote(line, tally)
-        if cause := lost_tie_causes.get(line):
+        act, outcome = _ACT_BY_VOTE_RESULT[candidate_tally.result]
+        reason = incidents.format_reason_for_losing_vote(candidate_tally, tally)
+        if cause := lost_tie_causes_by_tally.get(candidate_tally):
             outcome = Outcome.BLOC_TIE_LOST
-            reason = incidents.format_votes(_REASON_BY_LOST_TIE[cause], line, tally)
-        facts = {"yes": str(line.yes), "needed": str(line.needed)}
-        facts |= build_paper_count_facts(round_.paper_counts, line.ballot_id or tally.ballot_id)
-        yield line.nomination_id, _build_nomination_act(round_, act, reason, outcome, facts)
+            reason = incidents.format_votes(_REASON_BY_LOST_TIE[cause], candidate_tally, tally)
+        details = {"yes": str(candidate_tally.yes), "needed": str(candidate_tally.needed)}
+        details |= build_paper_count_facts(round_.paper_counts, candidate_tally.ballot_id or tally.ballot_id)
+        yield candidate_tally.nomination_id, _build_nomination_act(round_, act, reason, outcome, details)
 
 
 def _list_acts_on_void_revote(round_: BlocRound) -> Iterator[AddressedAct]:
@@ -246,8 +250,10 @@ def _list_acts_on_displacement(before: BlocRound, round_: BlocRound) -> Iterator
 
 def _build_readmission(round_: BlocRound) -> ListAct:
     """Build the act that readmits a nomination: to the first ballot if it has not opened, else to a fresh ballot."""
-    to = NominationStage.IN_BLOC if round_.stage is RoundStage.ADOPTED else NominationStage.AWAITING_FRESH_BALLOT
-    return _build_nomination_act(round_, NominationAct.READMIT, facts={"to": to.value})
+    next_stage = (
+        NominationStage.IN_BLOC if round_.stage is RoundStage.ADOPTED else NominationStage.AWAITING_FRESH_BALLOT
+    )
+    return _build_nomination_act(round_, NominationAct.READMIT, details={"to": next_stage.value})
 
 
 def _build_fresh_ballot_act(round_: BlocRound) -> ListAct:
@@ -257,8 +263,8 @@ def _build_fresh_ballot_act(round_: BlocRound) -> ListAct:
 
 
 def _build_nomination_act(
-    round_: BlocRound, act: NominationAct, reason: str = "", outcome: str = "", facts: Mapping[str, str] | None = None
+    round_: BlocRound, act: NominationAct, reason: str = "", outcome: str = "", details: Mapping[str, str] | None = None
 ) -> ListAct:
     """Build an act whose idempotency key includes the revision, since a round may hold several ballots."""
     key = f"{round_.chain}:{round_.revision}:{act.value}"
-    return ListAct(act, round_.chain, key, reason, outcome=str(outcome), facts=facts or {})
+    return ListAct(act, round_.chain, key, reason, outcome=str(outcome), facts=details or {})

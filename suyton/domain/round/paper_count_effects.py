@@ -34,8 +34,9 @@ class RowEffect:
     nomination: Nomination | None
     """None if the unit has sent no dossier."""
     line: TallyLine | None
-    """None if the count does not list the candidate, or if its unit lacks the lead that the award requires."""
+    """The candidate's tally. None if the count does not list it, or its unit lacks the lead that the award requires."""
     replaced_line: TallyLine | None
+    """The candidate's tally in the count that this one replaces; None if it had none."""
 
     @property
     def changes_result(self) -> bool:
@@ -75,7 +76,7 @@ class RowEffect:
 class CountPreview:
     """What confirming a count would do."""
 
-    voting: BlocRound
+    voting_round: BlocRound
     """The round with the count's ballot."""
     tally: Tally
     rows: tuple[RowEffect, ...]
@@ -96,10 +97,12 @@ def preview_count(
         raise refusal.with_facts(variant="bloc_minutes") from None
     tally = paper_vote.tally_bloc_paper_count(voting_round, count, nominations, rulebook)
 
-    rows = tuple(_list_row_effects(round_, count, tally, nominations, rulebook))
-    if count.replaces and (names := [row.candidate.unit_name for row in rows if row.is_too_late]):
-        raise errors.ResultTakenFurther(names=errors.ListFact(names, separator="; "))
-    return CountPreview(voting_round, tally, rows, tuple(list_ties_settled_by_scores(tally, ballot.rules)))
+    row_effects = tuple(_list_row_effects(round_, count, tally, nominations, rulebook))
+    if count.replaces and (
+        appraised_names := [row_effect.candidate.unit_name for row_effect in row_effects if row_effect.is_too_late]
+    ):
+        raise errors.ResultTakenFurther(names=errors.ListFact(appraised_names, separator="; "))
+    return CountPreview(voting_round, tally, row_effects, tuple(list_ties_settled_by_scores(tally, ballot.rules)))
 
 
 def _list_row_effects(
@@ -113,27 +116,34 @@ def _list_row_effects(
     candidates_by_id |= {candidate.nomination_id: candidate for candidate in round_.slate}
     candidates_by_id |= {case.id: build_ballot_candidate(case) for case in nominations}
 
-    lines = _map_lines(tally)
-    replaced_lines = _map_replaced_lines(round_, count)
+    tallies_by_id = _map_candidate_tallies(tally)
+    replaced_tallies_by_id = _map_replaced_tallies(round_, count)
     withdrawn_ids = [case.id for case in nominations if case.was_withdrawn_after(count.held_at) and not round_.result]
-    other_ids = {*count.listed_ids, *count.not_voted_on, *replaced_lines, *withdrawn_ids} - lines.keys()
-    for row_id in (*lines, *sorted(other_ids)):
+    other_ids = {*count.listed_ids, *count.not_voted_on, *replaced_tallies_by_id, *withdrawn_ids} - tallies_by_id.keys()
+    for nomination_id in (*tallies_by_id, *sorted(other_ids)):
         yield RowEffect(
-            candidates_by_id[row_id], cases_by_id.get(row_id), lines.get(row_id), replaced_lines.get(row_id)
+            candidates_by_id[nomination_id],
+            cases_by_id.get(nomination_id),
+            tallies_by_id.get(nomination_id),
+            replaced_tallies_by_id.get(nomination_id),
         )
 
 
-def _map_replaced_lines(round_: BlocRound, count: PaperCount) -> dict[str, TallyLine]:
+def _map_replaced_tallies(round_: BlocRound, count: PaperCount) -> dict[str, TallyLine]:
     """Map the rows of the replaced count to their present results. Whoever has lost the lead has none to lose."""
     replaced_count = paper_count.find_paper_count(round_.paper_counts, count.replaces)
     if replaced_count is None:
         return {}
     replaced_ids = replaced_count.listed_ids - round_.displaced_ids
-    return {row_id: line for row_id, line in _map_lines(round_.result).items() if row_id in replaced_ids}
+    return {
+        nomination_id: candidate_tally
+        for nomination_id, candidate_tally in _map_candidate_tallies(round_.result).items()
+        if nomination_id in replaced_ids
+    }
 
 
-def _map_lines(tally: Tally | None) -> dict[str, TallyLine]:
-    return {line.nomination_id: line for line in tally.lines} if tally else {}
+def _map_candidate_tallies(tally: Tally | None) -> dict[str, TallyLine]:
+    return {candidate_tally.nomination_id: candidate_tally for candidate_tally in tally.lines} if tally else {}
 
 
 def apply_confirmed_count(
@@ -141,10 +151,12 @@ def apply_confirmed_count(
 ) -> Change[BlocRound]:
     """Give the round the count's ballot. Its workflow then signals the nominations and records the tally."""
     preview = preview_count(round_, count, nominations, rulebook)
-    voting_round = _without_counts(preview.voting, paper_vote.list_replaced_counts(round_, count.replaces))
+    voting_round = _without_counts(preview.voting_round, paper_vote.list_replaced_counts(round_, count.replaces))
 
     if count.follows_minutes:
-        called_ids = tuple(row.candidate.nomination_id for row in preview.rows if row.calls_nomination)
+        called_ids = tuple(
+            row_effect.candidate.nomination_id for row_effect in preview.rows if row_effect.calls_nomination
+        )
         count = replace(count, called_ids=called_ids)
         revote = voting_round.second
         has_only_reentered_rows = revote and len(list_rows_entered_again(revote, nominations)) == len(count.votes)
@@ -164,7 +176,9 @@ def apply_confirmed_count(
         paper_counts=(*paper_count.list_confirmed_counts(voting_round.paper_counts), count),
         minutes=tuple(dict.fromkeys((*voting_round.minutes, count.minutes))),
     )
-    former_winner_ids = ", ".join(row.candidate.nomination_id for row in preview.rows if row.loses_place)
+    former_winner_ids = ", ".join(
+        row_effect.candidate.nomination_id for row_effect in preview.rows if row_effect.loses_place
+    )
     return Change(after, count.facts() | drop_empty_values({FORMER_WINNERS_FACT: former_winner_ids}))
 
 
@@ -172,9 +186,9 @@ def _compute_dossier_deadline(
     round_: BlocRound, candidate: Candidate, rulebook: Rulebook, at: datetime
 ) -> datetime | None:
     """Allow as long as for completing a returned dossier, but no longer than until the last day for dossiers."""
-    for winner in list_awaited_winners(round_):
-        if winner.candidate == candidate:
-            return winner.due_at  # its unit was notified of this deadline
+    for awaited_dossier in list_awaited_winners(round_):
+        if awaited_dossier.candidate == candidate:
+            return awaited_dossier.due_at  # its unit was notified of this deadline
 
     deadlines = []
     if due_at := start_stage_clock(NominationStage.RETURNED, at, rulebook).due_at:
@@ -187,13 +201,15 @@ def _compute_dossier_deadline(
 
 def _without_counts(round_: BlocRound, wrong_counts: Sequence[PaperCount]) -> BlocRound:
     """Mark the counts as replaced, and remove their ballots and their scans from what the bloc reports."""
-    wrong_ids = {count.ballot_id for count in wrong_counts}
-    counts = [replace(count, is_replaced=True) if count in wrong_counts else count for count in round_.paper_counts]
-    scans_in_use = [count.minutes for count in counts if not count.is_replaced]
+    wrong_ballot_ids = {count.ballot_id for count in wrong_counts}
+    updated_counts = [
+        replace(count, is_replaced=True) if count in wrong_counts else count for count in round_.paper_counts
+    ]
+    scans_in_use = [count.minutes for count in updated_counts if not count.is_replaced]
     wrong_scans = [count.minutes for count in wrong_counts if count.minutes not in scans_in_use]
     return replace(
         round_,
-        paper_counts=tuple(counts),
-        ballots=tuple(ballot for ballot in round_.ballots if ballot.tally.ballot_id not in wrong_ids),
+        paper_counts=tuple(updated_counts),
+        ballots=tuple(ballot for ballot in round_.ballots if ballot.tally.ballot_id not in wrong_ballot_ids),
         minutes=tuple(scan for scan in round_.minutes if scan not in wrong_scans),
     )

@@ -14,7 +14,7 @@ from suyton.domain.round.state import BlocRound
 
 def limit_actor_to_round(actor: Actor, round_: BlocRound, at: datetime) -> Actor:
     """Return the actor without the roles inherited from a parent unit, if their own unit takes part in the round."""
-    return actor.among_units((line.unit_id for line in round_.scores), at)
+    return actor.among_units((unit_score.unit_id for unit_score in round_.scores), at)
 
 
 def limit_request_to_round(

@@ -18,6 +18,7 @@ class Plan:
     """The deadline for units to register; None if the rule pack sets no limit."""
     review_due_at: datetime | None = None
     papers: tuple[DocumentReference, ...] = ()
+    """The files that were attached to the plan."""
     review: str = ""
     """The findings of the mid-year review."""
     reviewed_at: datetime | None = None
@@ -56,11 +57,11 @@ def _find_plan_deadline(start: datetime, limit_name: str, rulebook: Rulebook) ->
 def list_yearly_unit_merit_awards(rulebook: Rulebook) -> tuple[str, ...]:
     """List the yearly merit awards that the Chairman can give to a unit."""
     return tuple(
-        rule.id
-        for rule in rulebook.awards
-        if SubjectKind.COLLECTIVE in rule.subjects
-        and rule.decided_by == "chairman"
-        and (not rule.routes or any(route.kind is CommendationKind.MERIT for route in rule.routes))
+        award.id
+        for award in rulebook.awards
+        if SubjectKind.COLLECTIVE in award.subjects
+        and award.decided_by == "chairman"
+        and (not award.routes or any(route.kind is CommendationKind.MERIT for route in award.routes))
     )
 
 

@@ -61,6 +61,7 @@ class Quota:
 
     award_id: str
     places: int
+    """The number of quota places."""
 
 
 @dataclass(frozen=True)
@@ -101,23 +102,27 @@ class BlocRound:
     stage: RoundStage
     stage_since: datetime
     scores: tuple[ScoreLine, ...]
-    """One line for each member unit, in the order of the bloc's founding decision."""
+    """The unit scores: one for each member, in the order of the bloc's founding decision."""
     scores_due_at: datetime
     """The deadline for scores; the end of the year until the leader opens scoring."""
     pack_id: str
+    """The id of the edition of the rule pack."""
     pack_sha256: str
     pack_reason: str
+    """Why that edition applies."""
     ballot_id: str = ""
     ballots_held: int = 0
+    """The number of ballots opened so far, which numbers the next one."""
     ballot_closes_at: datetime | None = None
     slate: tuple[Candidate, ...] = ()
+    """The candidates on the bloc's ballot."""
     tally: Tally | None = None
     minutes: tuple[DocumentReference, ...] = ()
     revision: int = 0
     table: ScoreTable | None = None
     """The score table that the bloc adopted; None if units get only a total score."""
     second: SecondBallot | None = None
-    """The latest ballot on part of the slate, open or finished; None if there was none."""
+    """The second or fresh ballot: the latest on part of the slate, open or finished. None if there was none."""
     meeting: Meeting | None = None
     """The place and tellers of the vote, as the leader gave them when opening the ballot."""
     plan: Plan | None = None
@@ -131,7 +136,7 @@ class BlocRound:
     is_school_year: bool = False
     """Whether ``year`` is the school year that ends in it, as it is if every member counts school years."""
     excluded: tuple[str, ...] = ()
-    """The nominations that the latest ballot left out, because their unit does not lead the bloc."""
+    """The ids of the nominations that the latest ballot left out, because their unit does not lead the bloc."""
     withdrawn_late: tuple[str, ...] = ()
     """The nominations that withdrew after their votes were counted, while a tie was open. They take no place."""
     readmitted: tuple[str, ...] = ()
@@ -147,16 +152,16 @@ class BlocRound:
 
     @property
     def voters(self) -> tuple[ScoreLine, ...]:
-        """The member units that have not ended."""
-        return tuple(score_line for score_line in self.scores if score_line.ended_on is None)
+        """The unit scores of the members that have not ended, which are those that vote."""
+        return tuple(unit_score for unit_score in self.scores if unit_score.ended_on is None)
 
     @property
     def competitors(self) -> tuple[ScoreLine, ...]:
         """The member units, except those that ended without a score."""
         return tuple(
-            score_line
-            for score_line in self.scores
-            if score_line.ended_on is None or score_line.latest is not None or score_line.final_score is not None
+            unit_score
+            for unit_score in self.scores
+            if unit_score.ended_on is None or unit_score.latest_score is not None or unit_score.final_score is not None
         )
 
     @property
@@ -216,25 +221,25 @@ class BlocRound:
         return self.stage is RoundStage.REPORTED
 
     def find_line(self, unit_id: str) -> ScoreLine | None:
-        return next((score_line for score_line in self.scores if score_line.unit_id == unit_id), None)
+        return next((unit_score for unit_score in self.scores if unit_score.unit_id == unit_id), None)
 
     def line(self, unit_id: str) -> ScoreLine:
         """Return a member unit's scores, or raise NotAMember."""
-        if score_line := self.find_line(unit_id):
-            return score_line
+        if unit_score := self.find_line(unit_id):
+            return unit_score
         raise NotAMember(unit=unit_id)
 
-    def find_checker_id(self, score_line: ScoreLine) -> str | None:
+    def find_checker_id(self, unit_score: ScoreLine) -> str | None:
         """Return the unit that has to cross-check this one; None if none has to, and so any other member may.
 
         If the assigned unit has ended, the member before the checked one takes over, as in the suggested assignments.
         """
         unit_ids = [voter.unit_id for voter in self.voters]
-        if score_line.checker in unit_ids:
-            return score_line.checker
-        if not score_line.checker or score_line.ended_on or len(unit_ids) == 1:
+        if unit_score.checker in unit_ids:
+            return unit_score.checker
+        if not unit_score.checker or unit_score.ended_on or len(unit_ids) == 1:
             return None
-        return unit_ids[unit_ids.index(score_line.unit_id) - 1]
+        return unit_ids[unit_ids.index(unit_score.unit_id) - 1]
 
     def with_endings(self, endings: Mapping[str, date] | None) -> "BlocRound":
         """Record the days on which member units were merged or dissolved. Older workflow histories pass None."""
@@ -242,7 +247,7 @@ class BlocRound:
             return self
         return replace(
             self,
-            scores=tuple(replace(score_line, ended_on=endings.get(score_line.unit_id)) for score_line in self.scores),
+            scores=tuple(replace(unit_score, ended_on=endings.get(unit_score.unit_id)) for unit_score in self.scores),
         )
 
     def build_ballot_record(self, tally: Tally, counted_at: datetime) -> CountedBallot:
@@ -254,7 +259,7 @@ class BlocRound:
         else:
             kind = BallotKind.SECOND
 
-        has_leader = any(score_line.unit_id == self.leader_unit_id for score_line in self.voters)
+        has_leader = any(unit_score.unit_id == self.leader_unit_id for unit_score in self.voters)
         chair_id = self.leader_unit_id if has_leader else self.deputy_unit_id
         return CountedBallot(
             kind=kind,
@@ -299,9 +304,9 @@ def with_quotas(round_: BlocRound, rulebook: Rulebook) -> BlocRound:
     slate_award_ids = [candidate.award_id for candidate in round_.slate]
     quotas = []
     for award_id in dict.fromkeys((*rulebook.begun_in_blocs(), *slate_award_ids)):
-        places = build_award_ballot_rule(round_, rulebook.award(award_id)).quota
-        if places is not None:
-            quotas.append(Quota(award_id, places))
+        quota_places = build_award_ballot_rule(round_, rulebook.award(award_id)).quota
+        if quota_places is not None:
+            quotas.append(Quota(award_id, quota_places))
     return replace(round_, quotas=tuple(quotas))
 
 
@@ -309,29 +314,32 @@ def count_leading_places(round_: BlocRound, award: AwardRule) -> int:
     return award.count_leading_places(round_.bloc_id, len(round_.scores))
 
 
-def mark_ended_members(round_: BlocRound, endings: Mapping[str, UnitEnding], day: date) -> BlocRound:
+def mark_ended_members(round_: BlocRound, endings_by_unit_id: Mapping[str, UnitEnding], day: date) -> BlocRound:
     """Return the round as it stands after the endings up to ``day``. A successor does not check a unit it absorbed."""
-    past_endings = {unit_id: ending for unit_id, ending in endings.items() if ending.ended_on <= day}
-    lines = []
-    for line in round_.scores:
-        ending = past_endings.get(line.unit_id)
-        is_checked_by_successor = ending is not None and ending.successor_id == line.checker
-        lines.append(replace(line, checker="") if is_checked_by_successor else line)
+    past_endings = {unit_id: ending for unit_id, ending in endings_by_unit_id.items() if ending.ended_on <= day}
+    unit_scores = []
+    for unit_score in round_.scores:
+        ending = past_endings.get(unit_score.unit_id)
+        is_checked_by_successor = ending is not None and ending.successor_id == unit_score.checker
+        unit_scores.append(replace(unit_score, checker="") if is_checked_by_successor else unit_score)
 
-    end_days = {unit_id: ending.ended_on for unit_id, ending in past_endings.items()}
-    return replace(round_, scores=tuple(lines)).with_endings(end_days)
+    end_days_by_unit_id = {unit_id: ending.ended_on for unit_id, ending in past_endings.items()}
+    return replace(round_, scores=tuple(unit_scores)).with_endings(end_days_by_unit_id)
 
 
 def with_member_names(round_: BlocRound, units: UnitHistories, today: date) -> BlocRound:
     """Name the members as they are called today or, once the bloc has voted, on the day of its first count."""
     day = to_local_date(round_.ballots[0].counted_at) if round_.ballots else today
-    lines = (replace(line, unit_name=units.get_history(line.unit_id).name_on(day)) for line in round_.scores)
-    return replace(round_, scores=tuple(lines))
+    unit_scores = (
+        replace(unit_score, unit_name=units.get_history(unit_score.unit_id).name_on(day))
+        for unit_score in round_.scores
+    )
+    return replace(round_, scores=tuple(unit_scores))
 
 
 def list_rivals(round_: BlocRound, unit_id: str) -> list[ScoreLine]:
     """List the unit and those that compete with it for the lead. An ended unit takes no other unit's lead."""
-    return [line for line in round_.scores if line.ended_on is None or line.unit_id == unit_id]
+    return [unit_score for unit_score in round_.scores if unit_score.ended_on is None or unit_score.unit_id == unit_id]
 
 
 def leads_bloc(round_: BlocRound, unit_id: str, award_id: str, rulebook: Rulebook | None) -> bool | None:
@@ -358,11 +366,11 @@ def require_permission(round_: BlocRound, round_act: RoundAct, act: Act) -> Perm
     return PROCEDURE.permit(round_act, round_.stage, act.actor, build_role_scopes(round_), act.at, act.reason)
 
 
-def with_unit_scores(round_: BlocRound, unit_scores: ScoreLine) -> BlocRound:
-    score_lines = (
-        unit_scores if score_line.unit_id == unit_scores.unit_id else score_line for score_line in round_.scores
+def with_unit_scores(round_: BlocRound, new_unit_score: ScoreLine) -> BlocRound:
+    unit_scores = (
+        new_unit_score if unit_score.unit_id == new_unit_score.unit_id else unit_score for unit_score in round_.scores
     )
-    return replace(round_, scores=tuple(score_lines))
+    return replace(round_, scores=tuple(unit_scores))
 
 
 STAGES_TAKING_NOMINATIONS = (RoundStage.SCORING, RoundStage.ADOPTED)
@@ -382,7 +390,11 @@ def list_awaited_winners(round_: BlocRound) -> list[AwaitedDossier]:
     """List the winners among those candidates. Nobody has won while a tie is open."""
     if round_.result is None or ties.list_open_ties(round_.result):
         return []
-    winner_ids = {line.nomination_id for line in round_.result.lines if line.result is LineResult.CARRIED}
+    winner_ids = {
+        candidate_tally.nomination_id
+        for candidate_tally in round_.result.lines
+        if candidate_tally.result is LineResult.CARRIED
+    }
     winner_ids -= set(round_.withdrawn_ids)
     return [dossier for dossier in round_.awaited_dossiers if dossier.candidate.nomination_id in winner_ids]
 
@@ -390,8 +402,8 @@ def list_awaited_winners(round_: BlocRound) -> list[AwaitedDossier]:
 def list_awards_asked_of(round_: BlocRound, unit_id: str) -> list[str]:
     """List the awards for which the unit is asked to nominate itself, because it has won or because it leads."""
     winners = [dossier.candidate for dossier in list_awaited_winners(round_)]
-    won_ids = [candidate.award_id for candidate in winners if candidate.unit_id == unit_id]
-    return won_ids + [invitation.award_id for invitation in round_.invited if invitation.unit_id == unit_id]
+    won_award_ids = [candidate.award_id for candidate in winners if candidate.unit_id == unit_id]
+    return won_award_ids + [invitation.award_id for invitation in round_.invited if invitation.unit_id == unit_id]
 
 
 def is_invited_late(round_: BlocRound, unit_id: str, award_id: str) -> bool:
@@ -424,8 +436,10 @@ def check_may_propose(round_: BlocRound, unit_id: str, award_id: str = "", nomin
 
 def has_gone_on_without(round_: BlocRound, case: Nomination) -> bool:
     """Return whether the case's last act withdrew it from a bloc that has voted or reported since, and so is final."""
-    left_bloc = case.last_act is not None and case.last_act.act == NominationAct.WITHDRAW and case.received_at is None
-    return left_bloc and round_.stage not in STAGES_TAKING_NOMINATIONS and round_.stage_since > case.stage_since
+    has_left_bloc = (
+        case.last_act is not None and case.last_act.act == NominationAct.WITHDRAW and case.received_at is None
+    )
+    return has_left_bloc and round_.stage not in STAGES_TAKING_NOMINATIONS and round_.stage_since > case.stage_since
 
 
 def is_undo_overtaken(round_: BlocRound, before: Nomination, after: Nomination) -> bool:

@@ -15,11 +15,13 @@ from suyton.domain.task import Task
 
 def list_open_tasks(round_: BlocRound) -> tuple[Task, ...]:
     """List the open tasks of the units and the leader. Voters' tasks come from the ballot."""
-    invitations = _list_invitation_tasks(round_)
-    if tasks := list_confirmation_tasks(round_.paper_counts, round_.chain, build_role_scopes(round_), round_.bloc_name):
-        return *tasks, *invitations
-    leader = _find_leader_task(round_)
-    return *((*_list_unit_tasks(round_), leader) if leader else ()), *invitations
+    invitation_tasks = _list_invitation_tasks(round_)
+    if confirmation_tasks := list_confirmation_tasks(
+        round_.paper_counts, round_.chain, build_role_scopes(round_), round_.bloc_name
+    ):
+        return *confirmation_tasks, *invitation_tasks
+    leader_task = _find_leader_task(round_)
+    return *((*_list_unit_tasks(round_), leader_task) if leader_task else ()), *invitation_tasks
 
 
 def _list_invitation_tasks(round_: BlocRound) -> Iterator[Task]:
@@ -34,28 +36,28 @@ def _list_invitation_tasks(round_: BlocRound) -> Iterator[Task]:
 
 def _list_unit_tasks(round_: BlocRound) -> Iterator[Task]:
     if round_.stage is RoundStage.LAUNCHED:
-        for score_line in round_.voters:
-            if score_line.registration is None:
-                yield _build_unit_task(round_, RoundAct.REGISTER, score_line.unit_id, round_.registrations_due_at)
+        for unit_score in round_.voters:
+            if unit_score.registration is None:
+                yield _build_unit_task(round_, RoundAct.REGISTER, unit_score.unit_id, round_.registrations_due_at)
     elif round_.stage is RoundStage.SCORING:
-        for score_line in round_.voters:
-            if score_line.self_score is None:
-                yield _build_unit_task(round_, RoundAct.SUBMIT_SELF_SCORE, score_line.unit_id, round_.scores_due_at)
-        for score_line in round_.scores:
-            if score_line.awaits_cross_check and (checker_id := round_.find_checker_id(score_line)):
+        for unit_score in round_.voters:
+            if unit_score.self_score is None:
+                yield _build_unit_task(round_, RoundAct.SUBMIT_SELF_SCORE, unit_score.unit_id, round_.scores_due_at)
+        for unit_score in round_.scores:
+            if unit_score.awaits_cross_check and (checker_id := round_.find_checker_id(unit_score)):
                 check_task = _build_unit_task(round_, RoundAct.CROSS_CHECK_SCORE, checker_id, round_.scores_due_at)
-                yield replace(check_task, title=score_line.unit_name)
+                yield replace(check_task, title=unit_score.unit_name)
 
 
 def _find_leader_task(round_: BlocRound) -> Task | None:
-    until = None
+    due_at = None
     match round_.stage:
         case RoundStage.LAUNCHED if round_.review_due_at is not None:
             act = RoundAct.REVIEW
-            until = round_.review_due_at
+            due_at = round_.review_due_at
         case RoundStage.LAUNCHED:
             act = RoundAct.OPEN_SCORING
-            until = round_.scores_due_at
+            due_at = round_.scores_due_at
         case RoundStage.SCORING:
             act = RoundAct.ADOPT_SCORES
         case RoundStage.ADOPTED:
@@ -73,18 +75,18 @@ def _find_leader_task(round_: BlocRound) -> Task | None:
         role=Role.BLOC_LEADER,
         scope_id=build_bloc_year_scope(round_.bloc_id, round_.year),
         since=round_.stage_since,
-        until=until,
+        until=due_at,
         title=round_.bloc_name,
     )
 
 
-def _build_unit_task(round_: BlocRound, act: StrEnum, unit_id: str, until: datetime | None) -> Task:
+def _build_unit_task(round_: BlocRound, act: StrEnum, unit_id: str, due_at: datetime | None) -> Task:
     return Task(
         subject=round_.chain,
         act=act.value,
         role=Role.UNIT_OFFICER,
         scope_id=unit_id,
         since=round_.stage_since,
-        until=until,
+        until=due_at,
         title=round_.bloc_name,
     )

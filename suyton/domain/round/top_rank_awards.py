@@ -14,7 +14,7 @@ from suyton.domain.nomination.procedure import GRANTED_STAGES, NominationStage
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.nomination.time_limits import start_stage_clock
 from suyton.domain.round.procedure import RoundAct, RoundStage
-from suyton.domain.round.quota_places import count_free_places, list_places
+from suyton.domain.round.quota_places import count_free_places, list_candidate_results
 from suyton.domain.round.state import (
     BlocRound,
     LateInvitation,
@@ -31,11 +31,11 @@ from suyton.domain.rules.rulebook import CandidateRule, Rulebook
 
 def list_contenders(nominations: Iterable[Nomination], rulebook: Rulebook) -> tuple[Nomination, ...]:
     """List the nominations for the awards that only a bloc's leader may stand for."""
-    award_ids = _list_leaders_awards(rulebook)
+    award_ids = _list_top_rank_award_ids(rulebook)
     return tuple(case for case in nominations if case.award_id in award_ids)
 
 
-def _list_leaders_awards(rulebook: Rulebook) -> list[str]:
+def _list_top_rank_award_ids(rulebook: Rulebook) -> list[str]:
     return [
         award.id for award in rulebook.awards if award.begins_in_bloc and award.candidates is CandidateRule.TOP_SCORER
     ]
@@ -47,35 +47,42 @@ def lacks_required_lead(case: Nomination, round_: BlocRound, rulebook: Rulebook)
     return must_lead and not leads_bloc(round_, case.unit_id, case.award_id, rulebook)
 
 
-def are_awards_signed(nominations: Sequence[Nomination], signed_ids: Collection[str], rulebook: Rulebook) -> bool:
+def are_awards_signed(
+    nominations: Sequence[Nomination], signed_nomination_ids: Collection[str], rulebook: Rulebook
+) -> bool:
     """Return whether a leader's award is signed, or the last of the round's awards."""
-    is_all_signed = bool(signed_ids) and all(case.is_closed or case.id in signed_ids for case in nominations)
-    return is_all_signed or any(case.id in signed_ids for case in list_contenders(nominations, rulebook))
+    is_all_signed = bool(signed_nomination_ids) and all(
+        case.is_closed or case.id in signed_nomination_ids for case in nominations
+    )
+    return is_all_signed or any(case.id in signed_nomination_ids for case in list_contenders(nominations, rulebook))
 
 
 def check_may_correct_scores(
     round_: BlocRound, actor: Actor, at: datetime, *, is_contested: bool, is_signed: bool
 ) -> None:
     """Let the bloc correct its scores until it has a result, and then the standing body until the signature."""
-    roles = {role for role, scope_id in build_role_scopes(round_).items() if actor.holds(role, scope_id, at)}
+    actor_roles = {role for role, scope_id in build_role_scopes(round_).items() if actor.holds(role, scope_id, at)}
     if is_contested:  # an upheld complaint or an annulled result lifts these limits
         return
-    if not round_.has_result and roles.isdisjoint(BLOC_ROLES):
+    if not round_.has_result and actor_roles.isdisjoint(BLOC_ROLES):
         raise NotAuthorised(act=RoundAct.ADOPT_SCORES.value, roles=", ".join(sorted(BLOC_ROLES)))
     if round_.has_result and is_signed:
         raise ScoresSettled(variant="signed")
-    if round_.has_result and Role.STANDING_OFFICER not in roles:
+    if round_.has_result and Role.STANDING_OFFICER not in actor_roles:
         raise ScoresSettled()
 
 
 def do_endings_change_lead(
-    round_: BlocRound, endings: Mapping[str, date] | None, nominations: Iterable[Nomination], rulebook: Rulebook
+    round_: BlocRound,
+    end_days_by_unit_id: Mapping[str, date] | None,
+    nominations: Iterable[Nomination],
+    rulebook: Rulebook,
 ) -> bool:
     """Return whether today's mergers and dissolutions take the lead from a running case, or fill an empty place.
 
     A round records them when its ballot opens. The standing body applies a later change by correcting the scores.
     """
-    round_today = round_.with_endings(endings)
+    round_today = round_.with_endings(end_days_by_unit_id)
     contenders = list_contenders(nominations, rulebook)
     if round_today == round_ or any(case.stage in GRANTED_STAGES for case in contenders):
         return False
@@ -92,14 +99,14 @@ def do_endings_change_lead(
 
 
 def _list_new_leaders(before: BlocRound, after: BlocRound, rulebook: Rulebook) -> list[tuple[str, str]]:
-    """List each unit with an award for which it has come to lead, or leads and exists again."""
+    """List the ids of each unit and of an award for which it has come to lead, or leads and exists again."""
 
     def list_leaders(round_: BlocRound) -> list[tuple[str, str]]:
         leaders = []
-        for award_id in _list_leaders_awards(rulebook):
-            for line in round_.voters:
-                if may_unit_be_candidate(round_, award_id, line.unit_id, rulebook):
-                    leaders.append((line.unit_id, award_id))
+        for award_id in _list_top_rank_award_ids(rulebook):
+            for member in round_.voters:
+                if may_unit_be_candidate(round_, award_id, member.unit_id, rulebook):
+                    leaders.append((member.unit_id, award_id))
         return leaders
 
     former_leaders = list_leaders(before)
@@ -110,7 +117,7 @@ def reconcile(
     before: BlocRound, round_: BlocRound, nominations: Sequence[Nomination], at: datetime, rulebook: Rulebook
 ) -> BlocRound:
     """Displace each candidate or winner whose unit does not lead, and invite each unit that has come to lead."""
-    after = replace(round_, withdrawn=_displace(round_, nominations, at, rulebook))
+    after = replace(round_, withdrawn=_list_withdrawals_with_displaced(round_, nominations, at, rulebook))
     return with_invitations(before, with_quotas(after, rulebook), nominations, at, rulebook)
 
 
@@ -118,7 +125,7 @@ def _may_stand(round_: BlocRound, contender: Candidate | Nomination | LateInvita
     return may_unit_be_candidate(round_, contender.award_id, contender.unit_id, rulebook)
 
 
-def _displace(
+def _list_withdrawals_with_displaced(
     round_: BlocRound, nominations: Sequence[Nomination], at: datetime, rulebook: Rulebook
 ) -> tuple[Withdrawal, ...]:
     """Return the round's withdrawals, adding the candidates whose units no longer lead the bloc.
@@ -145,7 +152,11 @@ def _displace(
 
 def _list_running_candidates(round_: BlocRound, nominations: Sequence[Nomination]) -> list[Candidate]:
     """List those who hold a place, are tied for one, are being voted on, or await a fresh ballot."""
-    placed_ids = {place.line.nomination_id for place in list_places(round_) if place.is_held or place.is_tied}
+    placed_ids = {
+        candidate_result.line.nomination_id
+        for candidate_result in list_candidate_results(round_)
+        if candidate_result.has_place or candidate_result.is_tied
+    }
     candidates = [candidate for candidate in round_.slate if candidate.nomination_id in placed_ids]
     if round_.stage is RoundStage.BALLOTING:
         candidates.extend(list_unwithdrawn_candidates(round_))
@@ -163,12 +174,19 @@ def with_invitations(
     new_leaders = _list_new_leaders(before, round_, rulebook)
     new_invitations = [LateInvitation(unit_id, award_id, at, due_at) for unit_id, award_id in new_leaders]
 
-    proposals = {(case.unit_id, case.award_id) for case in nominations if case.stage is not NominationStage.WITHDRAWN}
-    proposals |= {(candidate.unit_id, candidate.award_id) for candidate in list_awaited_candidates(round_)}
+    proposed_units_and_awards = {
+        (case.unit_id, case.award_id) for case in nominations if case.stage is not NominationStage.WITHDRAWN
+    }
+    proposed_units_and_awards |= {
+        (candidate.unit_id, candidate.award_id) for candidate in list_awaited_candidates(round_)
+    }
 
     invitations = []
     for invitation in (*before.invited, *new_invitations):
-        if _may_stand(round_, invitation, rulebook) and (invitation.unit_id, invitation.award_id) not in proposals:
+        if (
+            _may_stand(round_, invitation, rulebook)
+            and (invitation.unit_id, invitation.award_id) not in proposed_units_and_awards
+        ):
             invitations.append(invitation)
     return replace(round_, invited=tuple(invitations))
 
@@ -201,9 +219,9 @@ def with_readmissions(round_: BlocRound, nominations: Sequence[Nomination], rule
         elif case.outcome in {Outcome.BLOC_OVER_QUOTA, Outcome.BLOC_TIE_LOST}:
             unplaced_cases.append(case)
 
-    free_places = count_free_places(round_, list_places(round_, nominations))
-    needed_places = Counter(case.award_id for case in unplaced_cases)
+    free_places_by_award_id = count_free_places(round_, list_candidate_results(round_, nominations))
+    needed_places_by_award_id = Counter(case.award_id for case in unplaced_cases)
     for case in unplaced_cases:
-        if needed_places[case.award_id] <= free_places.get(case.award_id, 0):
+        if needed_places_by_award_id[case.award_id] <= free_places_by_award_id.get(case.award_id, 0):
             readmitted_ids.append(case.id)
     return replace(round_, readmitted=tuple(readmitted_ids))

@@ -19,12 +19,12 @@ from suyton.domain.sitting.procedure import SittingAct, SittingStage
 from suyton.domain.sitting.state import Aside, ItemVote, SetAside, Sitting, require_permission
 
 
-def choose_voting_form(rulebook: Rulebook, requested: VoteBy | None) -> VoteBy:
+def choose_voting_form(rulebook: Rulebook, requested_form: VoteBy | None) -> VoteBy:
     """Return the rule pack's voting form, else the requested one; raise VotingFormFixed if they conflict."""
     voting_form = rulebook.voting_form
     if voting_form is VotingForms.CHOSEN:
-        return requested or VoteBy.ONE_PAPER
-    if requested is not None and requested.value != voting_form.value:
+        return requested_form or VoteBy.ONE_PAPER
+    if requested_form is not None and requested_form.value != voting_form.value:
         raise VotingFormFixed(pack=rulebook.pack_id, form=voting_form.value)
     return VoteBy(voting_form.value)
 
@@ -38,8 +38,8 @@ def get_agenda_item(sitting: Sitting, nomination_id: str) -> Candidate:
 
 def sort_by_award_and_bloc(nominations: Sequence[Nomination]) -> tuple[Nomination, ...]:
     """Sort nominations so that each award and bloc gets consecutive item numbers."""
-    groups = dict.fromkeys((case.award_id, case.bloc_id) for case in nominations)
-    positions = {group: position for position, group in enumerate(groups)}
+    award_and_bloc_ids = dict.fromkeys((case.award_id, case.bloc_id) for case in nominations)
+    positions = {group: position for position, group in enumerate(award_and_bloc_ids)}
     return tuple(sorted(nominations, key=lambda case: positions[case.award_id, case.bloc_id]))
 
 
@@ -50,29 +50,31 @@ def can_add_items(sitting: Sitting) -> bool:
     return is_item_by_item(sitting) and not sitting.opinions
 
 
-def add_agenda_items(sitting: Sitting, added: tuple[Candidate, ...]) -> Sitting:
+def add_agenda_items(sitting: Sitting, added_items: tuple[Candidate, ...]) -> Sitting:
     """Add items to the agenda. A new item comes last; a returning one gets its old number."""
     agenda_ids = {item.nomination_id for item in sitting.agenda}
-    new_items_by_id = {item.nomination_id: item for item in added if item.nomination_id not in agenda_ids}
+    new_items_by_id = {item.nomination_id: item for item in added_items if item.nomination_id not in agenda_ids}
 
-    numbers = sitting.numbers
-    numbered_ids = list(numbers)
-    returned_ids = list(sitting.returned)
+    item_numbers_by_id = sitting.numbers
+    numbered_ids = list(item_numbers_by_id)
+    relisted_ids = list(sitting.returned)
     for nomination_id in new_items_by_id:
-        if nomination_id in numbers:
-            returned_ids.append(nomination_id)
+        if nomination_id in item_numbers_by_id:
+            relisted_ids.append(nomination_id)
         else:
             numbered_ids.append(nomination_id)
 
     after = replace(
         sitting,
         numbered=tuple(numbered_ids),
-        returned=tuple(returned_ids),
+        returned=tuple(relisted_ids),
         set_aside=tuple(removal for removal in sitting.set_aside if removal.item.nomination_id not in new_items_by_id),
         withdrawn_late=tuple(case_id for case_id in sitting.withdrawn_late if case_id not in new_items_by_id),
     )
-    numbers_after = after.numbers
-    agenda = sorted((*sitting.agenda, *new_items_by_id.values()), key=lambda item: numbers_after[item.nomination_id])
+    new_item_numbers_by_id = after.numbers
+    agenda = sorted(
+        (*sitting.agenda, *new_items_by_id.values()), key=lambda item: new_item_numbers_by_id[item.nomination_id]
+    )
     return replace(after, agenda=tuple(agenda))
 
 
@@ -84,17 +86,17 @@ def with_items_restored(sitting: Sitting, items: Iterable[Candidate]) -> Sitting
         return sitting
 
     items_by_id = restored_items_by_id | {item.nomination_id: item for item in sitting.agenda}
-    numbers = sitting.numbers
-    agenda = sorted(items_by_id.values(), key=lambda item: numbers.get(item.nomination_id, 0))
+    item_numbers_by_id = sitting.numbers
+    agenda = sorted(items_by_id.values(), key=lambda item: item_numbers_by_id.get(item.nomination_id, 0))
     withdrawn_ids = tuple(
         nomination_id for nomination_id in sitting.withdrawn_late if nomination_id not in restored_items_by_id
     )
     return replace(sitting, agenda=tuple(agenda), withdrawn_late=withdrawn_ids)
 
 
-def with_rules_of_added_items(sitting: Sitting, rulebook: Rulebook, added: Rulebook) -> Rulebook:
-    """Return the rulebook extended by the added items' awards, or ``added`` itself if the sitting has no items yet."""
-    return rulebook.with_awards(added.awards) if sitting.all_items else added
+def with_rules_of_added_items(sitting: Sitting, rulebook: Rulebook, added_rulebook: Rulebook) -> Rulebook:
+    """Return the rulebook extended by the added items' awards, or ``added_rulebook`` itself if the sitting has no items yet."""
+    return rulebook.with_awards(added_rulebook.awards) if sitting.all_items else added_rulebook
 
 
 def find_item_vote(sitting: Sitting, nomination_id: str) -> ItemVote | None:
@@ -141,15 +143,15 @@ def list_agenda_or_revote_items(sitting: Sitting) -> tuple[Candidate, ...]:
     return tuple(item for item in sitting.second.slate if item in sitting.agenda)
 
 
-def set_item_aside(sitting: Sitting, aside: SetAside) -> Sitting:
+def set_item_aside(sitting: Sitting, removal: SetAside) -> Sitting:
     """Set one item aside, discarding any vote on it."""
-    item = aside.item
-    votes = (vote for vote in sitting.item_votes if vote.nomination_id != item.nomination_id)
+    item = removal.item
+    remaining_votes = (vote for vote in sitting.item_votes if vote.nomination_id != item.nomination_id)
     return replace(
         sitting,
         agenda=tuple(other_item for other_item in sitting.agenda if other_item != item),
-        item_votes=tuple(votes),
-        set_aside=(*sitting.set_aside, aside),
+        item_votes=tuple(remaining_votes),
+        set_aside=(*sitting.set_aside, removal),
     )
 
 
@@ -181,14 +183,14 @@ def postpone_uncounted_items(sitting: Sitting, nomination_ids: Collection[str], 
     return _postpone_items(sitting, postponed_items, act)
 
 
-def _postpone_items(sitting: Sitting, postponed: Sequence[Candidate], act: Act) -> Step[Sitting]:
+def _postpone_items(sitting: Sitting, postponed_items: Sequence[Candidate], act: Act) -> Step[Sitting]:
     permission = require_permission(sitting, SittingAct.SET_ASIDE, act)
-    agenda = tuple(item for item in sitting.agenda if item not in postponed)
-    removals = (SetAside(item, Aside.PUT_OFF, act.reason, act.at) for item in postponed)
+    agenda = tuple(item for item in sitting.agenda if item not in postponed_items)
+    removals = (SetAside(item, Aside.PUT_OFF, act.reason, act.at) for item in postponed_items)
     after = replace(sitting, agenda=agenda, set_aside=(*sitting.set_aside, *removals))
-    names = ", ".join(item.nomination_id for item in postponed)
-    facts = {"nomination": names, "way": Aside.PUT_OFF.value}
-    return build_case_step(sitting, after, permission, act, facts)
+    nomination_ids_text = ", ".join(item.nomination_id for item in postponed_items)
+    details = {"nomination": nomination_ids_text, "way": Aside.PUT_OFF.value}
+    return build_case_step(sitting, after, permission, act, details)
 
 
 def conclude_empty_sitting(sitting: Sitting, act: Act) -> Step[Sitting]:
@@ -214,8 +216,8 @@ def close_item_vote(sitting: Sitting, ballot_id: str, act: Act) -> Step[Sitting]
 
     closed_vote = replace(vote, is_closed=True, roll=len(sitting.roll), off_roll=list_absent_voter_ids(sitting))
     votes = tuple(closed_vote if item_vote is vote else item_vote for item_vote in sitting.item_votes)
-    facts = {"nomination": vote.nomination_id, "present": str(len(sitting.roll))}
-    return build_case_step(sitting, replace(sitting, item_votes=votes), permission, act, facts)
+    details = {"nomination": vote.nomination_id, "present": str(len(sitting.roll))}
+    return build_case_step(sitting, replace(sitting, item_votes=votes), permission, act, details)
 
 
 def list_absent_voter_ids(sitting: Sitting) -> tuple[str, ...]:
@@ -236,9 +238,9 @@ def merge_item_tallies(
     sitting: Sitting, tallies: Sequence[Tally], rules: Sequence[AwardBallotRule], electorate: int
 ) -> Tally:
     """Merge the items' tallies, applying each quota across all of them. ``cast`` is the highest turnout."""
-    lines: list[TallyLine] = []
+    candidate_tallies: list[TallyLine] = []
     for tally in tallies:
-        lines.extend(tally.lines)
+        candidate_tallies.extend(tally.lines)
 
     return Tally(
         ballot_id=f"{sitting.id}.items",
@@ -246,5 +248,5 @@ def merge_item_tallies(
         cast=max((tally.cast for tally in tallies), default=0),
         quorum_needed=max((tally.quorum_needed for tally in tallies), default=0),
         quorum_met=all(tally.quorum_met for tally in tallies),
-        lines=tuple(apply_award_quotas(lines, rules)),
+        lines=tuple(apply_award_quotas(candidate_tallies, rules)),
     )

@@ -63,7 +63,7 @@ def build_item_ballot(sitting: Sitting, vote: ItemVote, rulebook: Rulebook) -> B
     return replace(ballot, opens_at=vote.opened_at, roll=vote_entitlement.list_item_voters(sitting, vote))
 
 
-def current_sitting_ballot(sitting: Sitting, rulebook: Rulebook) -> Ballot | None:
+def find_current_ballot(sitting: Sitting, rulebook: Rulebook) -> Ballot | None:
     """Return the sitting's current ballot, or None between the votes on two items and for a vote on paper."""
     if find_paper_count(sitting.paper_counts, sitting.ballot_id):
         return None
@@ -92,7 +92,7 @@ def _build_ballot_for_candidates(
         rules=rules,
         voter_role=Role.COUNCIL_MEMBER,
         roll=sitting.roll,
-        electorate=sitting.members,
+        electorate=sitting.member_count,
         opens_at=sitting.stage_since,
         closes_at=sitting.closes_at,
         secret=any(award_rule.rule.secret for award_rule in rules),

@@ -16,7 +16,7 @@ def announce_sitting(before: Sitting, step: Step[Sitting]) -> Iterator[Notice]:
     """Yield the notices to members and offices that follow from a change of the sitting."""
     after = step.state
     entry = step.entry
-    offices = (
+    secretary_and_standing_body = (
         Addressee(Role.COUNCIL_SECRETARY, after.council_id),
         Addressee(Role.STANDING_OFFICER, after.standing_body_id),
     )
@@ -47,11 +47,11 @@ def announce_sitting(before: Sitting, step: Step[Sitting]) -> Iterator[Notice]:
             "opinion_removed", (author_id for author_id in former_author_ids if author_id != entry.account_id)
         )
     elif before.stage is SittingStage.VOTING and entry.role == Role.PROCESS:
-        yield from tell(choose_vote_notice_code(entry), after.invitee_ids, *offices)
+        yield from tell(choose_vote_notice_code(entry), after.invitee_ids, *secretary_and_standing_body)
     elif before.stage is SittingStage.CONVENED and after.stage is SittingStage.CONCLUDED:
         yield from tell("sitting_emptied", after.invitee_ids)
     elif before.stage is SittingStage.TIED and after.stage is SittingStage.CONCLUDED:
-        yield from tell("vote_counted", after.invitee_ids, *offices)
+        yield from tell("vote_counted", after.invitee_ids, *secretary_and_standing_body)
 
 
 TIE_NOTICES = frozenset({"tie_open", "tie_again"})
@@ -59,7 +59,7 @@ TIE_NOTICES = frozenset({"tie_open", "tie_again"})
 
 def announce_tie(sitting: Sitting, new_tasks: Iterable[Task], at: datetime) -> Iterator[Notice]:
     """Yield a notice for everyone to whom one of these tasks gives the sitting's tie."""
-    tie_facts = describe_tie(sitting.tally)[1]
+    _, tie_params = describe_tie(sitting.tally)
     codes_by_act: dict[str, str] = {
         SittingAct.BREAK_TIE: "tie_open",
         SittingAct.HOLD_SECOND_BALLOT: "tie_again",
@@ -68,7 +68,7 @@ def announce_tie(sitting: Sitting, new_tasks: Iterable[Task], at: datetime) -> I
     for task in new_tasks:
         if code := codes_by_act.get(task.act):
             key = f"{sitting.chain}:{at.isoformat()}:{code}:{task.account_id or task.role}"
-            facts = {**build_sitting_notice_facts(sitting), **tie_facts}
+            params = {**build_sitting_notice_facts(sitting), **tie_params}
             yield Notice(
                 key=key,
                 role=task.role,
@@ -77,7 +77,7 @@ def announce_tie(sitting: Sitting, new_tasks: Iterable[Task], at: datetime) -> I
                 code=code,
                 at=at,
                 account_id=task.account_id,
-                facts=facts,
+                facts=params,
             )
 
 
@@ -87,9 +87,9 @@ def build_sitting_notice_facts(sitting: Sitting) -> dict[str, str]:
     return {"council": sitting.body_name, "title": sitting.body_name, "meets_at": meets_at, "until": until}
 
 
-def _list_paper_opinions_only_in(sitting: Sitting, other: Sitting) -> list[str]:
-    """List the ids of the members whose opinion on paper is in ``sitting`` but not in ``other``."""
-    other_opinions = {(opinion.account_id, opinion.paper) for opinion in other.opinions}
+def _list_paper_opinions_only_in(sitting: Sitting, other_sitting: Sitting) -> list[str]:
+    """List the ids of the members whose opinion on paper is in ``sitting`` but not in ``other_sitting``."""
+    other_opinions = {(opinion.account_id, opinion.paper) for opinion in other_sitting.opinions}
     account_ids = []
     for opinion in sitting.opinions:
         if opinion.paper is not None and (opinion.account_id, opinion.paper) not in other_opinions:

@@ -44,7 +44,7 @@ class LineMinutes:
     """Papers with no choice on this candidate, because it is the voter's own unit."""
     needed: int
     of: int
-    """The base of the count: the share in favour is ``yes`` out of ``of``."""
+    """The number of voters on which the count is based: the share in favour is ``yes`` out of ``of``."""
     hundredths: int
     """That share in hundredths of a per cent, rounded half up, for display: 8667 is 86.67 %."""
     result: LineResult
@@ -55,8 +55,9 @@ class MinutesData:
     """The figures of a sitting. ``lines`` is empty before the count, and without a quorum."""
 
     subject: str
+    """The chain of the sitting."""
     members: int
-    """The voting membership when the latest vote opened."""
+    """The number of voting members when the latest vote opened."""
     electorate: int
     """The number of members on which the count was based."""
     quorum_needed: int
@@ -76,6 +77,7 @@ class MinutesData:
     differing: tuple[DifferingOpinion, ...]
     set_aside: tuple[SetAside, ...]
     lines: tuple[LineMinutes, ...]
+    """The figures of each counted item."""
     ties: tuple[str, ...]
     """Nominations that were tied at the last place under a quota, settled since or not."""
     tie_break: TieBreak | None
@@ -89,6 +91,7 @@ class RoundMinutes:
     """The figures of a bloc's ballot. Each unit votes; nobody answers in writing."""
 
     subject: str
+    """The chain of the round."""
     electorate: int
     quorum_needed: int
     quorum_met: bool
@@ -96,45 +99,46 @@ class RoundMinutes:
     returned: int
     not_returned: int
     lines: tuple[LineMinutes, ...]
+    """The figures of each counted candidate."""
     ties: tuple[str, ...]
 
 
-def compute_basis_points(votes: int, total: int) -> int:
+def compute_basis_points(vote_count: int, total: int) -> int:
     """Return a share in hundredths of a per cent, rounded half up; 0 if ``total`` is 0."""
-    return (20_000 * votes + total) // (2 * total) if total else 0
+    return (20_000 * vote_count + total) // (2 * total) if total else 0
 
 
 def build_sitting_minutes(sitting: Sitting, ballots: Iterable[TimelineBallot] = ()) -> MinutesData:
     """Collect a sitting's figures. Without its ``ballots``, the attendance of the latest one is assumed for all."""
     tally = sitting.tally
-    lines = _list_item_minutes(sitting, ballots)
+    item_minutes = _list_item_minutes(sitting, ballots)
     present_seats = [seat for seat in sitting.seats if seat.account_id in sitting.present]
 
-    asked_seats: tuple[Seat, ...] = ()
-    silent_seats: tuple[Seat, ...] = ()
+    seats_asked_in_writing: tuple[Seat, ...] = ()
+    seats_owing_opinion: tuple[Seat, ...] = ()
     has_vote_opened = sitting.closes_at is not None
     if has_vote_opened:
-        asked_seats = list_seats_asked_in_writing(sitting)
-        silent_seats = list_seats_owing_opinion(sitting)
+        seats_asked_in_writing = list_seats_asked_in_writing(sitting)
+        seats_owing_opinion = list_seats_owing_opinion(sitting)
 
     return MinutesData(
         subject=sitting.chain,
-        members=sitting.members,
-        electorate=tally.electorate if tally else sitting.members,
+        members=sitting.member_count,
+        electorate=tally.electorate if tally else sitting.member_count,
         quorum_needed=tally.quorum_needed if tally else 0,
         present=tuple(seat for seat in present_seats if seat.votes),
-        absent=tuple(seat for seat in sitting.voting if seat not in present_seats),
+        absent=tuple(seat for seat in sitting.voting_seats if seat not in present_seats),
         without_vote=tuple(seat for seat in present_seats if not seat.votes),
         guests=sitting.guests,
         stand_ins=sitting.standing_in,
-        opinions_asked=asked_seats,
+        opinions_asked=seats_asked_in_writing,
         opinions=sitting.opinions,
         first_opinions=sitting.first_opinions,
-        opinions_unreturned=silent_seats,
+        opinions_unreturned=seats_owing_opinion,
         differing=sitting.differing,
         set_aside=sitting.set_aside,
-        lines=lines,
-        ties=tuple(dict.fromkeys((*sitting.tied, *_list_tied_nomination_ids(lines)))),
+        lines=item_minutes,
+        ties=tuple(dict.fromkeys((*sitting.tied, *_list_tied_nomination_ids(item_minutes)))),
         tie_break=sitting.tie_break,
         chaired_by=(sitting.presiding,) if sitting.presiding else (),
         closes_at=sitting.closes_at,
@@ -154,20 +158,27 @@ def build_round_minutes(round_: BlocRound, rulebook: Rulebook | None) -> RoundMi
     awards = rulebook.awards if rulebook else ()
     award_ids_without_recused = {award.id for award in awards if award.bloc_ballot.recusal is Recusal.DROPS}
 
-    def build_candidate_minutes(line: TallyLine) -> LineMinutes:
-        electorate = tally.get_electorate(line)
-        vote_base = electorate - (line.recused if line.award_id in award_ids_without_recused else 0)
-        count = find_paper_count(round_.paper_counts, line.ballot_id or tally.ballot_id)
-        spoilt_papers = count.spoilt_papers if count else 0
-        is_from_revote = bool(line.ballot_id)  # the tally has only the first ballot's turnout
-        valid_papers = None if is_from_revote else tally.cast - spoilt_papers
-        if count and count.follows_minutes:
-            valid_papers = count.ballot_papers
+    def build_candidate_minutes(candidate_tally: TallyLine) -> LineMinutes:
+        electorate = tally.get_electorate(candidate_tally)
+        vote_base = electorate - (
+            candidate_tally.recused if candidate_tally.award_id in award_ids_without_recused else 0
+        )
+        paper_count = find_paper_count(round_.paper_counts, candidate_tally.ballot_id or tally.ballot_id)
+        spoilt_paper_count = paper_count.spoilt_papers if paper_count else 0
+        is_from_revote = bool(candidate_tally.ballot_id)  # the tally has only the first ballot's turnout
+        valid_paper_count = None if is_from_revote else tally.cast - spoilt_paper_count
+        if paper_count and paper_count.follows_minutes:
+            valid_paper_count = paper_count.ballot_papers
         return _build_vote_figures(
-            line, vote_base, electorate, opinion_count=0, valid=valid_papers, spoilt=spoilt_papers
+            candidate_tally,
+            vote_base,
+            electorate,
+            opinion_count=0,
+            valid_paper_count=valid_paper_count,
+            spoilt_paper_count=spoilt_paper_count,
         )
 
-    lines = tuple(map(build_candidate_minutes, tally.counted_lines))
+    candidate_minutes = tuple(map(build_candidate_minutes, tally.counted_lines))
     return RoundMinutes(
         subject=round_.chain,
         electorate=tally.electorate,
@@ -176,8 +187,8 @@ def build_round_minutes(round_: BlocRound, rulebook: Rulebook | None) -> RoundMi
         issued=tally.electorate,
         returned=tally.cast,
         not_returned=tally.electorate - tally.cast,
-        lines=lines,
-        ties=_list_tied_nomination_ids(lines),
+        lines=candidate_minutes,
+        ties=_list_tied_nomination_ids(candidate_minutes),
     )
 
 
@@ -190,69 +201,80 @@ def _list_item_minutes(sitting: Sitting, ballots: Iterable[TimelineBallot]) -> t
     if sitting.second:
         ballots_by_id = {ballot.ballot_id: ballot for ballot in ballots}
     return tuple(
-        _build_item_minutes(sitting, tally, line, ballots_by_id.get(line.ballot_id)) for line in tally.counted_lines
+        _build_item_minutes(sitting, tally, candidate_tally, ballots_by_id.get(candidate_tally.ballot_id))
+        for candidate_tally in tally.counted_lines
     )
 
 
-def _build_item_minutes(sitting: Sitting, tally: Tally, line: TallyLine, ballot: TimelineBallot | None) -> LineMinutes:
+def _build_item_minutes(
+    sitting: Sitting, tally: Tally, candidate_tally: TallyLine, ballot: TimelineBallot | None
+) -> LineMinutes:
     """Build an item's figures from the ballot that decided it."""
-    is_from_second_ballot = bool(line.ballot_id)
-    attendance = ballot.present if ballot else len(sitting.roll)
+    is_from_second_ballot = bool(candidate_tally.ballot_id)
+    present_count = ballot.present_count if ballot else len(sitting.roll)
     written_opinions = sitting.opinions
     if sitting.second is not None and not is_from_second_ballot:
         written_opinions = sitting.first_opinions  # later ones are on the second ballot
-    opinion_count = sum(line.nomination_id in opinion.choices for opinion in written_opinions)
+    opinion_count = sum(candidate_tally.nomination_id in opinion.choices for opinion in written_opinions)
     if ballot and is_from_second_ballot:
-        opinion_count = ballot.opinions
+        opinion_count = ballot.opinion_count
 
-    if count := find_paper_count(sitting.paper_counts, line.ballot_id or tally.ballot_id):
+    if paper_count := find_paper_count(sitting.paper_counts, candidate_tally.ballot_id or tally.ballot_id):
         return _build_vote_figures(
-            line, tally.get_electorate(line), attendance, count.written_opinions, spoilt=count.spoilt_papers
+            candidate_tally,
+            tally.get_electorate(candidate_tally),
+            present_count,
+            paper_count.written_opinions,
+            spoilt_paper_count=paper_count.spoilt_papers,
         )
 
-    vote = None if is_from_second_ballot else find_item_vote(sitting, line.nomination_id)
-    papers_issued = vote.roll if vote and vote.roll else attendance
-    return _build_vote_figures(line, tally.get_electorate(line), papers_issued, opinion_count)
-
-
-def _build_vote_figures(
-    line: TallyLine,
-    vote_base: int,
-    papers_issued: int,
-    opinion_count: int,
-    *,
-    valid: int | None = None,
-    spoilt: int = 0,
-) -> LineMinutes:
-    """Build one candidate's figures. Pass ``valid`` if the tally line does not imply it."""
-    answer_count = line.yes + line.no + line.abstain
-    if valid is None:
-        opinion_count = min(opinion_count, answer_count)  # item by item, an opinion may leave an item out
-        valid = answer_count - opinion_count
-
-    papers_returned = valid + spoilt
-    papers_issued = max(papers_issued, papers_returned)  # some voters of a first ballot may have left before the second
-    return LineMinutes(
-        nomination_id=line.nomination_id,
-        name=line.unit_name,
-        award_id=line.award_id,
-        issued=papers_issued,
-        returned=papers_returned,
-        not_returned=papers_issued - papers_returned,
-        valid=valid,
-        invalid=spoilt,
-        opinions=opinion_count,
-        yes=line.yes,
-        no=line.no,
-        abstain=line.abstain,
-        silent=valid + opinion_count - answer_count,
-        needed=line.needed,
-        of=vote_base,
-        hundredths=compute_basis_points(line.yes, vote_base),
-        result=line.result,
+    item_vote = None if is_from_second_ballot else find_item_vote(sitting, candidate_tally.nomination_id)
+    issued_paper_count = item_vote.roll if item_vote and item_vote.roll else present_count
+    return _build_vote_figures(
+        candidate_tally, tally.get_electorate(candidate_tally), issued_paper_count, opinion_count
     )
 
 
-def _list_tied_nomination_ids(lines: tuple[LineMinutes, ...]) -> tuple[str, ...]:
+def _build_vote_figures(
+    candidate_tally: TallyLine,
+    vote_base: int,
+    issued_paper_count: int,
+    opinion_count: int,
+    *,
+    valid_paper_count: int | None = None,
+    spoilt_paper_count: int = 0,
+) -> LineMinutes:
+    """Build one candidate's figures. Pass ``valid_paper_count`` if the tally line does not imply it."""
+    answer_count = candidate_tally.yes + candidate_tally.no + candidate_tally.abstain
+    if valid_paper_count is None:
+        opinion_count = min(opinion_count, answer_count)  # item by item, an opinion may leave an item out
+        valid_paper_count = answer_count - opinion_count
+
+    returned_paper_count = valid_paper_count + spoilt_paper_count
+    issued_paper_count = max(
+        issued_paper_count, returned_paper_count
+    )  # some voters of a first ballot may have left before the second
+    return LineMinutes(
+        nomination_id=candidate_tally.nomination_id,
+        name=candidate_tally.unit_name,
+        award_id=candidate_tally.award_id,
+        issued=issued_paper_count,
+        returned=returned_paper_count,
+        not_returned=issued_paper_count - returned_paper_count,
+        valid=valid_paper_count,
+        invalid=spoilt_paper_count,
+        opinions=opinion_count,
+        yes=candidate_tally.yes,
+        no=candidate_tally.no,
+        abstain=candidate_tally.abstain,
+        silent=valid_paper_count + opinion_count - answer_count,
+        needed=candidate_tally.needed,
+        of=vote_base,
+        hundredths=compute_basis_points(candidate_tally.yes, vote_base),
+        result=candidate_tally.result,
+    )
+
+
+def _list_tied_nomination_ids(candidate_minutes: tuple[LineMinutes, ...]) -> tuple[str, ...]:
     tie_results = {LineResult.TIE_OPEN, LineResult.TIE_LOST, LineResult.TIE_AGAIN}
-    return tuple(line.nomination_id for line in lines if line.result in tie_results)
+    return tuple(candidate.nomination_id for candidate in candidate_minutes if candidate.result in tie_results)

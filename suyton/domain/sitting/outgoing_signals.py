@@ -89,29 +89,33 @@ def list_acts_on_count(sitting: Sitting, tally: Tally) -> Iterator[AddressedAct]
         yield from _list_acts_on_void_revote(sitting, sitting.second)
         return
 
-    for line in ties.list_open_ties(tally) or tally.lines:
-        act, outcome = _ACT_BY_VOTE_RESULT[line.result]
-        reason = incidents.format_reason_for_losing_vote(line, tally)
-        facts = {"yes": str(line.yes), "needed": str(line.needed), "members": str(tally.get_electorate(line))}
-        facts |= build_paper_count_facts(sitting.paper_counts, line.ballot_id or tally.ballot_id)
+    for candidate_tally in ties.list_open_ties(tally) or tally.lines:
+        act, outcome = _ACT_BY_VOTE_RESULT[candidate_tally.result]
+        reason = incidents.format_reason_for_losing_vote(candidate_tally, tally)
+        details = {
+            "yes": str(candidate_tally.yes),
+            "needed": str(candidate_tally.needed),
+            "members": str(tally.get_electorate(candidate_tally)),
+        }
+        details |= build_paper_count_facts(sitting.paper_counts, candidate_tally.ballot_id or tally.ballot_id)
         yield _address_act_to_nomination(
-            sitting, line.nomination_id, _build_nomination_act(sitting, act, reason, outcome, facts)
+            sitting, candidate_tally.nomination_id, _build_nomination_act(sitting, act, reason, outcome, details)
         )
 
 
-def _list_acts_on_void_revote(sitting: Sitting, second: SecondBallot) -> Iterator[AddressedAct]:
+def _list_acts_on_void_revote(sitting: Sitting, second_ballot: SecondBallot) -> Iterator[AddressedAct]:
     """Yield a message for each nomination of a void second ballot, which says that it is still tied."""
-    outcome = incidents.choose_void_ballot_outcome(second.void)
-    list_act = _build_nomination_act(sitting, NominationAct.NOTE_TIE, second.void, outcome)
-    for item in second.slate:
-        yield item.nomination_id, replace(list_act, key=f"{list_act.key}:{second.number}")
+    outcome = incidents.choose_void_ballot_outcome(second_ballot.void)
+    list_act = _build_nomination_act(sitting, NominationAct.NOTE_TIE, second_ballot.void, outcome)
+    for item in second_ballot.slate:
+        yield item.nomination_id, replace(list_act, key=f"{list_act.key}:{second_ballot.number}")
 
 
 def list_acts_on_postponement(sitting: Sitting, reason: str) -> Iterator[AddressedAct]:
     reason = incidents.format_sitting_postponed(reason)
     outcome = Outcome.SITTING_PUT_OFF
-    facts = {"meets_at": sitting.meets_at.isoformat()}
-    list_act = _build_nomination_act(sitting, NominationAct.NOTE_PUT_OFF, reason, outcome, facts)
+    details = {"meets_at": sitting.meets_at.isoformat()}
+    list_act = _build_nomination_act(sitting, NominationAct.NOTE_PUT_OFF, reason, outcome, details)
     # A sitting can be postponed repeatedly, and each time needs its own idempotency key.
     return _address_to_all_items(sitting, replace(list_act, key=f"{list_act.key}:{sitting.times_postponed}"))
 
@@ -123,14 +127,14 @@ def list_acts_on_missed_quorum(sitting: Sitting, tally: Tally) -> Iterator[Addre
     return _address_to_all_items(sitting, replace(list_act, key=f"{list_act.key}:{sitting.times_postponed}"))
 
 
-def list_acts_on_set_aside(sitting: Sitting, items: Iterable[SetAside]) -> Iterator[AddressedAct]:
+def list_acts_on_set_aside(sitting: Sitting, removals: Iterable[SetAside]) -> Iterator[AddressedAct]:
     """Yield the acts for the items set aside, each with its reason; a withdrawn nomination needs none."""
-    for removal in items:
+    for removal in removals:
         if removal.way is Aside.WITHDRAWN:
             continue
         act, outcome = _ACT_BY_SET_ASIDE_WAY[removal.way]
-        facts = {"cause": removal.cause.value} if removal.cause else {}
-        list_act = _build_nomination_act(sitting, act, removal.reason, outcome, facts)
+        details = {"cause": removal.cause.value} if removal.cause else {}
+        list_act = _build_nomination_act(sitting, act, removal.reason, outcome, details)
         list_act = replace(list_act, key=f"{sitting.chain}:aside:{removal.way}")
         yield _address_act_to_nomination(sitting, removal.item.nomination_id, list_act)
 
@@ -147,14 +151,14 @@ def _address_to_all_items(sitting: Sitting, act: ListAct) -> Iterator[AddressedA
 
 def _address_act_to_nomination(sitting: Sitting, nomination_id: str, act: ListAct) -> AddressedAct:
     """Address an act to a nomination, with a new idempotency key if it was listed again."""
-    times = sitting.returned.count(nomination_id)
-    return nomination_id, replace(act, key=f"{act.key}:again{times}") if times else act
+    relisting_count = sitting.returned.count(nomination_id)
+    return nomination_id, replace(act, key=f"{act.key}:again{relisting_count}") if relisting_count else act
 
 
 def _build_nomination_act(
-    sitting: Sitting, act: NominationAct, reason: str = "", outcome: str = "", facts: Mapping[str, str] | None = None
+    sitting: Sitting, act: NominationAct, reason: str = "", outcome: str = "", details: Mapping[str, str] | None = None
 ) -> ListAct:
     key = f"{sitting.chain}:{act.value}"
     return ListAct(
-        act, sitting.chain, key, reason, outcome=str(outcome), facts=facts or {}, council_id=sitting.council_id
+        act, sitting.chain, key, reason, outcome=str(outcome), facts=details or {}, council_id=sitting.council_id
     )

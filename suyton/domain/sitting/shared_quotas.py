@@ -35,18 +35,27 @@ def list_shared_quotas(
 ) -> Iterator[SharedQuota]:
     """Yield each quota on the agenda of which the same body has used places for other nominations."""
     agenda_ids = {item.nomination_id for item in sitting.agenda}
-    other_lines = []
-    for other in sittings_of_day:
-        is_same_body = (other.council_id, other.body) == (sitting.council_id, sitting.body)
-        if is_same_body and other.id != sitting.id and other.stage is not SittingStage.CANCELLED and other.tally:
-            other_lines += [line for line in other.tally.lines if line.nomination_id not in agenda_ids]
+    other_tallies = []
+    for other_sitting in sittings_of_day:
+        is_same_body = (other_sitting.council_id, other_sitting.body) == (sitting.council_id, sitting.body)
+        if (
+            is_same_body
+            and other_sitting.id != sitting.id
+            and other_sitting.stage is not SittingStage.CANCELLED
+            and other_sitting.tally
+        ):
+            other_tallies += [
+                candidate_tally
+                for candidate_tally in other_sitting.tally.lines
+                if candidate_tally.nomination_id not in agenda_ids
+            ]
 
     for award_id in dict.fromkeys(item.award_id for item in sitting.agenda):
         quota = rulebook.award(award_id).council_ballot.quota
         if quota is None:
             continue
 
-        results = [line.result for line in other_lines if line.award_id == award_id]
+        results = [candidate_tally.result for candidate_tally in other_tallies if candidate_tally.award_id == award_id]
         used_places = results.count(LineResult.CARRIED)
         if any(result in OPEN_TIE_RESULTS for result in results):
             used_places = max(used_places, quota)  # those in an open tie compete for all the places that are left

@@ -49,43 +49,43 @@ def _make_opening_task(sitting: Sitting) -> Task:
         act = SittingAct.ENTER_PAPER_COUNT
     else:
         act = SittingAct.RECORD_PRESENCE
-    return _make_secretary_task(sitting, act, until=sitting.attendance_due_at)
+    return _make_secretary_task(sitting, act, due_at=sitting.attendance_due_at)
 
 
 def _list_tie_tasks(sitting: Sitting, council: Council | None) -> tuple[Task, ...]:
     act = SittingAct.HOLD_SECOND_BALLOT if is_second_ballot_due(sitting) else SittingAct.BREAK_TIE
-    tasks = tuple(_make_member_task(sitting, act, seat, until=None) for seat in list_tie_breakers(sitting, council))
-    return tasks or (_make_secretary_task(sitting, SittingAct.CANCEL, until=None),)
+    tasks = tuple(_make_member_task(sitting, act, seat, due_at=None) for seat in list_tie_breakers(sitting, council))
+    return tasks or (_make_secretary_task(sitting, SittingAct.CANCEL, due_at=None),)
 
 
 def _list_voting_tasks(sitting: Sitting) -> tuple[Task, ...]:
     seats = list_seats_owing_opinion(sitting)
     tasks = [_make_member_task(sitting, SittingAct.GIVE_OPINION, seat, sitting.closes_at) for seat in seats]
     if awaits_next_item(sitting):
-        tasks.append(_make_secretary_task(sitting, SittingAct.OPEN_ITEM, until=sitting.closes_at))
+        tasks.append(_make_secretary_task(sitting, SittingAct.OPEN_ITEM, due_at=sitting.closes_at))
     return tuple(tasks)
 
 
-def _make_secretary_task(sitting: Sitting, act: SittingAct, until: datetime | None) -> Task:
+def _make_secretary_task(sitting: Sitting, act: SittingAct, due_at: datetime | None) -> Task:
     return Task(
         subject=sitting.chain,
         act=act.value,
         role=Role.COUNCIL_SECRETARY,
         scope_id=sitting.council_id,
         since=sitting.stage_since,
-        until=until,
+        until=due_at,
         title=sitting.name,
     )
 
 
-def _make_member_task(sitting: Sitting, act: SittingAct, seat: Seat, until: datetime | None) -> Task:
+def _make_member_task(sitting: Sitting, act: SittingAct, seat: Seat, due_at: datetime | None) -> Task:
     return Task(
         subject=sitting.chain,
         act=act.value,
         role=Role.COUNCIL_MEMBER,
         scope_id=sitting.council_id,
         since=sitting.stage_since,
-        until=until,
+        until=due_at,
         account_id=seat.account_id,
         title=sitting.name,
     )

@@ -17,7 +17,9 @@ class PresenceChange:
 
     at: datetime
     came: str
+    """The names of those who arrived, joined by commas."""
     left: str
+    """The names of those who left, joined by commas."""
 
 
 @dataclass(frozen=True)
@@ -27,10 +29,10 @@ class TimelineBallot:
     ballot_id: str
     """Empty for the first ballot, as on a tally's lines."""
     counted_at: datetime
-    members: int
-    present: int
-    opinions: int
-    cast: int
+    member_count: int
+    present_count: int
+    opinion_count: int
+    votes_cast: int
     """Ballot papers and written opinions together."""
 
 
@@ -73,10 +75,10 @@ def _apply_entry_to_timeline(timeline: SittingTimeline, entry: Entry) -> Sitting
             ballot = TimelineBallot(
                 ballot_id=timeline.second_ballot_id,
                 counted_at=entry.at,
-                members=int(entry.facts.get("members", 0)),
-                present=int(entry.facts.get("present", 0)),
-                opinions=int(entry.facts.get("opinions", 0)),
-                cast=int(entry.facts.get("cast", 0)),
+                member_count=int(entry.facts.get("members", 0)),
+                present_count=int(entry.facts.get("present", 0)),
+                opinion_count=int(entry.facts.get("opinions", 0)),
+                votes_cast=int(entry.facts.get("cast", 0)),
             )
             return replace(timeline, ballots=(*timeline.ballots, ballot))
         case SittingAct.CORRECT_PRESENCE:

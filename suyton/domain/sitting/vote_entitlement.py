@@ -28,22 +28,22 @@ def list_item_voters(sitting: Sitting, vote: ItemVote) -> tuple[Voter, ...]:
 
 def freeze_closed_vote_rolls(sitting: Sitting) -> Sitting:
     """Record who was absent on each closed item vote that does not say so yet. Call this before attendance changes."""
-    off_roll = list_absent_voter_ids(sitting)
-    votes = (
-        replace(vote, off_roll=off_roll) if vote.is_closed and vote.off_roll is None else vote
+    absent_voter_ids = list_absent_voter_ids(sitting)
+    item_votes = (
+        replace(vote, off_roll=absent_voter_ids) if vote.is_closed and vote.off_roll is None else vote
         for vote in sitting.item_votes
     )
-    return replace(sitting, item_votes=tuple(votes))
+    return replace(sitting, item_votes=tuple(item_votes))
 
 
 def record_item_non_voters(sitting: Sitting, turnout: Turnout) -> Sitting:
     """Record who on an item's roll had cast no paper when its box closed."""
     non_voter_ids = tuple(voter.id for voter in turnout.awaited)
-    votes = (
+    item_votes = (
         replace(vote, not_cast=non_voter_ids) if vote.ballot_id == turnout.ballot_id else vote
         for vote in sitting.item_votes
     )
-    return replace(sitting, item_votes=tuple(votes))
+    return replace(sitting, item_votes=tuple(item_votes))
 
 
 def list_closed_item_votes(sitting: Sitting) -> tuple[ItemVote, ...]:
@@ -54,11 +54,11 @@ def list_closed_item_votes(sitting: Sitting) -> tuple[ItemVote, ...]:
 
 
 def _list_seat_voters_on_roll(sitting: Sitting, vote: ItemVote, seat: Seat) -> set[str]:
-    off_roll = list_absent_voter_ids(sitting) if vote.off_roll is None else vote.off_roll
-    return set(list_seat_voter_ids(sitting, seat.account_id)).difference(off_roll)
+    absent_voter_ids = list_absent_voter_ids(sitting) if vote.off_roll is None else vote.off_roll
+    return set(list_seat_voter_ids(sitting, seat.account_id)).difference(absent_voter_ids)
 
 
-def _list_items_voted_by_seat(sitting: Sitting, seat: Seat) -> set[str]:
+def _list_item_ids_voted_by_seat(sitting: Sitting, seat: Seat) -> set[str]:
     return {
         vote.nomination_id
         for vote in list_closed_item_votes(sitting)
@@ -75,7 +75,7 @@ def list_items_owed_written_opinion(sitting: Sitting, seat: Seat) -> tuple[Candi
     """List the items on which a member has missed the vote, and has not yet answered in writing."""
     remaining_items = list_agenda_or_revote_items(sitting)
     if seat in sitting.absent:
-        missed_ids = {item.nomination_id for item in remaining_items} - _list_items_voted_by_seat(sitting, seat)
+        missed_ids = {item.nomination_id for item in remaining_items} - _list_item_ids_voted_by_seat(sitting, seat)
     elif sitting.asks_absent_only:
         return ()
     else:
@@ -93,18 +93,18 @@ def list_seats_owing_opinion(sitting: Sitting) -> tuple[Seat, ...]:
     if sitting.asks_absent_only or not list_closed_item_votes(sitting):
         author_ids = {opinion.account_id for opinion in sitting.opinions}
         return tuple(seat for seat in sitting.absent if seat.account_id not in author_ids)
-    return tuple(seat for seat in sitting.voting if list_items_owed_written_opinion(sitting, seat))
+    return tuple(seat for seat in sitting.voting_seats if list_items_owed_written_opinion(sitting, seat))
 
 
 def list_seats_asked_in_writing(sitting: Sitting) -> tuple[Seat, ...]:
     account_ids = {seat.account_id for seat in list_seats_owing_opinion(sitting)}
     account_ids |= {opinion.account_id for opinion in sitting.opinions}
-    return tuple(seat for seat in sitting.voting if seat.account_id in account_ids)
+    return tuple(seat for seat in sitting.voting_seats if seat.account_id in account_ids)
 
 
 def list_seats_with_scanned_opinion(sitting: Sitting) -> tuple[Seat, ...]:
     author_ids = {opinion.account_id for opinion in sitting.opinions if opinion.paper is not None}
-    return tuple(seat for seat in sitting.voting if seat.account_id in author_ids)
+    return tuple(seat for seat in sitting.voting_seats if seat.account_id in author_ids)
 
 
 def remove_scanned_opinions(sitting: Sitting, *seats: Seat) -> Sitting:
@@ -138,11 +138,11 @@ def count_electorate(sitting: Sitting, rulebook: Rulebook) -> int:
     answered on any item. Source: Decree 98/2023 Art. 30.7 (on the total membership).
     """
     if not leaves_out_silent_members(sitting, rulebook):
-        return sitting.members
+        return sitting.member_count
 
     silent_seats = [
         seat
         for seat in sitting.absent
-        if not list_member_opinions(sitting, seat.account_id) and not _list_items_voted_by_seat(sitting, seat)
+        if not list_member_opinions(sitting, seat.account_id) and not _list_item_ids_voted_by_seat(sitting, seat)
     ]
-    return sitting.members - len(silent_seats)
+    return sitting.member_count - len(silent_seats)

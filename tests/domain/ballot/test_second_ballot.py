@@ -150,7 +150,7 @@ def test_an_award_without_second_ballots_stays_with_whoever_chairs_meanwhile():
     rules = {FLAG: replace(build_tie_rule(times=0), quota=1), MERIT: replace(build_tie_rule(times=1), quota=1)}
     box = build_ballot(slate, electorate=ELECTORATE, rules=rules)
     tied = tally_of(box, ELECTORATE, votes=(6, 6, 7, 7))
-    second = ties.build_next_second_ballot(tied, slate, rules, previous=None)
+    second = ties.build_next_second_ballot(tied, slate, rules, previous_ballot=None)
     assert [candidate.nomination_id for candidate in second.slate] == [B, C]
     assert list_results(count_second_ballot(second, votes={B: 6, C: 2})) == [
         "tie_open",

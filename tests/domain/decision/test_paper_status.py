@@ -27,8 +27,8 @@ def test_an_issued_paper_is_described_as_it_is_printed():
 
 def test_nothing_is_disclosed_about_what_is_not_issued():
     for stage in set(DecisionStage) - {DecisionStage.ISSUED}:
-        assert build_public_decision_status(replace(ISSUED, stage=stage), changes=()) is None
-    assert build_public_decision_status(replace(ISSUED, issued_paper=None), changes=()) is None
+        assert build_public_decision_status(replace(ISSUED, stage=stage), amendments=()) is None
+    assert build_public_decision_status(replace(ISSUED, issued_paper=None), amendments=()) is None
 
 
 def test_whom_a_later_decision_cancels_is_named_and_the_rest_stands():

@@ -98,7 +98,7 @@ def test_a_known_achievement_keeps_its_id_however_its_name_is_typed():
         match_or_create_achievement_id(replace(PERSON, achievement_id="lu-2025"), known)
     assert refusal.value.facts["known"] == "Chống lũ tháng 9; bao-so-3"  # fighting September's flood
     with pytest.raises(errors.NoAchievementYet):
-        match_or_create_achievement_id(replace(PERSON, achievement_id="lu-2025"), known=())
+        match_or_create_achievement_id(replace(PERSON, achievement_id="lu-2025"), known_achievements=())
 
 
 # In English: saving a life in the flood; the same deed, misspelt

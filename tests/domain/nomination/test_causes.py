@@ -3,7 +3,7 @@
 from suyton.domain.authority import Role
 from suyton.domain.decision import procedure as decision_procedure
 from suyton.domain.nomination import procedure as nomination_procedure
-from suyton.domain.nomination.history.entry_causes import BODY_TAGS_TO_LOAD, CAUSING_TAGS
+from suyton.domain.nomination.history.entry_causes import CAUSING_TAGS, LIST_TAGS_TO_LOAD
 from suyton.domain.round import procedure as round_procedure
 from suyton.domain.sitting import procedure as sitting_procedure
 
@@ -18,4 +18,4 @@ def test_somebody_can_be_named_for_all_that_another_body_does():
 
 def test_every_audit_tag_loaded_from_rounds_sittings_and_decisions_is_one_that_they_record():
     bodies = (round_procedure.PROCEDURE, sitting_procedure.PROCEDURE, decision_procedure.PROCEDURE)
-    assert {row.tag for body in bodies for row in body.transitions} >= BODY_TAGS_TO_LOAD
+    assert {row.tag for body in bodies for row in body.transitions} >= LIST_TAGS_TO_LOAD

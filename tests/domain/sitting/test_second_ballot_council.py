@@ -125,7 +125,7 @@ def test_a_second_ballot_that_comes_to_nothing_is_held_again(is_opened):
     )
     assert held.state.second
     box = build_ballot(held.state.second.slate, electorate=ELECTORATE)
-    missed = tally_ballot(replace(box, id=held.state.ballot_id), papers=())
+    missed = tally_ballot(replace(box, id=held.state.ballot_id), ballot_papers=())
     if is_opened:
         void = record_missed_vote_quorum(held.state, missed, build_act(SYSTEM_ACTOR, "too few")).state
     else:

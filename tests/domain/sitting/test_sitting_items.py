@@ -138,10 +138,10 @@ def test_by_item_no_box_is_opened_with_the_sitting():
 
 def test_a_pack_may_fix_how_a_council_votes():
     free = build_rulebook()
-    assert agenda_items.choose_voting_form(free, requested=None) is VoteBy.ONE_PAPER
+    assert agenda_items.choose_voting_form(free, requested_form=None) is VoteBy.ONE_PAPER
     assert agenda_items.choose_voting_form(free, VoteBy.ITEM_BY_ITEM) is VoteBy.ITEM_BY_ITEM
     fixed = replace(free, voting_form=VotingForms.ITEM_BY_ITEM)
-    assert agenda_items.choose_voting_form(fixed, requested=None) is VoteBy.ITEM_BY_ITEM
+    assert agenda_items.choose_voting_form(fixed, requested_form=None) is VoteBy.ITEM_BY_ITEM
     with pytest.raises(errors.VotingFormFixed):
         agenda_items.choose_voting_form(fixed, VoteBy.ONE_PAPER)
 

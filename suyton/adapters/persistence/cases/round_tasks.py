@@ -15,7 +15,7 @@ from suyton.domain.calendar import to_local_date
 from suyton.domain.chains import parse_chain
 from suyton.domain.notices import Notice
 from suyton.domain.round import state as round_state
-from suyton.domain.round.notices import CALLS_TO_MEMBERS, RoundNotices, leave_out_ended_members
+from suyton.domain.round.notices import MEMBER_TASK_NOTICE_CODES, RoundNotices, leave_out_ended_members
 from suyton.domain.round.procedure import STAGES_BEFORE_ADOPTION
 from suyton.domain.round.state import BlocRound
 from suyton.domain.round.tasks import list_open_tasks
@@ -35,7 +35,7 @@ def derive_round_tasks(session: Session, round_: BlocRound, at: datetime) -> tup
 
 def drop_calls_to_ended_members(session: Session, notices: Sequence[Notice]) -> Sequence[Notice]:
     """Correct the reminders of a round's workflow, which does not know which members have ended."""
-    times_by_chain = {notice.subject: notice.at for notice in notices if notice.code in CALLS_TO_MEMBERS}
+    times_by_chain = {notice.subject: notice.at for notice in notices if notice.code in MEMBER_TASK_NOTICE_CODES}
     for chain, at in times_by_chain.items():
         if row := session.get(RoundRow, parse_chain(chain).id):
             notices = leave_out_ended_members(mark_ended_members(session, row.state, to_local_date(at)), notices)

@@ -144,7 +144,7 @@ def _derive_tasks(session: Session, decision: Decision, at: datetime) -> Sequenc
         return list_review_tasks(decision, read_reviewers(session, decision.province_id, step.body_id, at))
     is_draft = decision.stage is DecisionStage.IN_SIGNING
     methods = read_signing_options(session, decision, at) if is_draft else AllowedSigningMethods()
-    return list_open_tasks(decision, methods=methods)
+    return list_open_tasks(decision, signing_methods=methods)
 
 
 def _save_tasks_and_notify(session: Session, decision: Decision, tasks: Sequence[Task], at: datetime) -> None:

@@ -26,8 +26,8 @@ from suyton.domain.audit import Entry, SealedEntry
 from suyton.domain.decision.redaction import redact_decision_entry
 from suyton.domain.decision.signatures import SIGNATURE_TAGS, read_recorded_signature
 from suyton.domain.nomination.history.entry_causes import (
-    BODY_TAGS_TO_LOAD,
     COUNCIL_COUNT_TAGS,
+    LIST_TAGS_TO_LOAD,
     find_causing_chain_id,
     find_causing_signature,
     find_who_caused_audit_entry,
@@ -84,7 +84,7 @@ def _build_entries_for_reader(
     query = (
         select(EntryRow, SittingRow.state, SIGNER_ID)
         .outerjoin(SittingRow, and_(EntryRow.tag.in_(COUNCIL_COUNT_TAGS), is_of_sitting))
-        .where(EntryRow.chain.in_(source_chains), EntryRow.tag.in_(BODY_TAGS_TO_LOAD))
+        .where(EntryRow.chain.in_(source_chains), EntryRow.tag.in_(LIST_TAGS_TO_LOAD))
         .order_by(EntryRow.chain, EntryRow.sequence)
     )
     if not visibility.everything:

@@ -83,10 +83,10 @@ def read_achievement_periods(session: Session, nomination_ids: Collection[str]) 
 
 def reserve_achievement(session: Session, use: Reservation, nomination_id: str) -> None:
     """Reserve an achievement, year or initiative; raise InitiativeUsed or AchievementRewarded if it is reserved."""
-    claim = use.what, use.key
+    claim = use.kind, use.key
     other_ids = [holder_id for holder_id in read_claim_holders(session, [claim])[claim] if holder_id != nomination_id]
     query = select(NominationRow.state).where(NominationRow.id.in_(other_ids)).order_by(NominationRow.id)
-    awards_allowed_to_share = use.beside
+    awards_allowed_to_share = use.sharing_award_ids
     for other_case in session.scalars(query) if other_ids else ():
         if other_case.award_id not in awards_allowed_to_share and not use.is_separate_from(other_case.period):
             raise build_already_used_error(use, other_case.id, other_case.decision_number)
@@ -111,11 +111,11 @@ def release_uncounted_initiatives(session: Session, before: Nomination, after: N
 
 def _reserve_ground_exclusively(session: Session, use: Reservation, nomination_id: str) -> None:
     """Reserve an achievement by primary key. On PostgreSQL a concurrent transaction for the same key waits here."""
-    values = {"what": use.what, "key": use.key, "nomination_id": nomination_id}
+    values = {"what": use.kind, "key": use.key, "nomination_id": nomination_id}
     while not insert_if_absent(session, ClaimedAchievementRow, **values):
         holder_id = session.scalar(
             select(ClaimedAchievementRow.nomination_id).where(
-                ClaimedAchievementRow.what == use.what, ClaimedAchievementRow.key == use.key
+                ClaimedAchievementRow.what == use.kind, ClaimedAchievementRow.key == use.key
             )
         )
         if holder_id == nomination_id:

@@ -56,13 +56,13 @@ def build_prize_audit_facts(case: Decision) -> dict[str, str]:
 
 
 def mark_issued_and_maybe_published(
-    case: Decision, facts: dict[str, str], act: Act, *, publish: bool
+    case: Decision, details: dict[str, str], act: Act, *, publish: bool
 ) -> Change[Decision]:
     """Mark the decision as issued. A submission to a higher level is never published."""
     is_published = publish and case.kind is not DecisionKind.FORWARD
     published_at = act.at if is_published else None
     after = replace(case, issued_at=act.at, published_at=published_at, due_at=None)
-    return Change(after, facts | {"published": act.at.isoformat()} if is_published else facts)
+    return Change(after, details | {"published": act.at.isoformat()} if is_published else details)
 
 
 def with_first_golden_number(decision: Decision, golden_number: int | None) -> Decision:

@@ -51,6 +51,7 @@ class WordMerit(OnDecision):
     """The standing body changes the citations, before the decision is signed. Its reviewers must clear it again."""
 
     merit: Text
+    """The new citation."""
     nomination_ids: tuple[str, ...] = ()
     """The nominations to change; empty for all."""
     endpoint = Endpoint("/merits", "Change the citation")
@@ -67,9 +68,8 @@ class WordMerit(OnDecision):
         if not case.kind.takes_from_lists:
             raise errors.NotAGrant()
         check_merit_length(self.citation)
-        for nomination_id in {*self.nomination_ids} - {
-            recipient.nomination_id for recipient in case.current_recipients
-        }:
+        recipient_ids = {recipient.nomination_id for recipient in case.current_recipients}
+        for nomination_id in {*self.nomination_ids} - recipient_ids:
             raise errors.NotARecipient(number=case.number or case.title, nomination=nomination_id)
 
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
@@ -82,17 +82,17 @@ class WordMerit(OnDecision):
             for recipient in case.recipients
         )
 
-        facts = {"merit": self.citation, "recipients": str(len(chosen_ids))}
+        details = {"merit": self.citation, "recipients": str(len(chosen_ids))}
         if len(self.nomination_ids) == 1:
-            facts |= {"nomination": self.nomination_ids[0], "unit": names_by_id[self.nomination_ids[0]]}
+            details |= {"nomination": self.nomination_ids[0], "unit": names_by_id[self.nomination_ids[0]]}
         after = replace(case, recipients=recipients, paper=None)
-        if lapsed_names := [step.body_name for step in case.review.steps if step.clearance]:
+        if lapsed_body_names := [review_step.body_name for review_step in case.review.steps if review_step.clearance]:
             if after.current_recipients == case.current_recipients:
                 raise errors.CitationUnchanged()
-            facts["lapsed_clearances"] = "; ".join(lapsed_names)
+            details["lapsed_clearances"] = "; ".join(lapsed_body_names)
             after = replace(after, due_at=signing_deadline(act.at, rulebook))
         review = case.review.without_clearances().with_author(self.name_author(case, act.at))
-        return Change(replace(after, review=review), facts)
+        return Change(replace(after, review=review), details)
 
 
 class Reassign(OnDecision):

@@ -36,6 +36,7 @@ class NamedCases:
 
     nominations: tuple[Nomination, ...]
     referred: Decision | None = None
+    """The issued decision that a correction or cancellation changes."""
 
 
 def check_draft_nominations(decision: Decision, named_cases: NamedCases) -> None:
@@ -50,6 +51,7 @@ class Draft(OnDecision):
 
     remark: Remark = ""
     named: Annotated[NamedCases | None, LookedUp] = None
+    """The draft's nominations; None until the update handler has loaded them."""
 
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         if not case.recipients:
@@ -65,10 +67,10 @@ class Draft(OnDecision):
             exchange_due_at=artefact_exchange_deadline(act.at, rulebook) if is_correction else None,
             review=case.review.with_author(self.name_author(case, act.at)),
         )
-        facts = {"signer": case.signer_name, "recipients": str(len(case.recipients))}
+        details = {"signer": case.signer_name, "recipients": str(len(case.recipients))}
         if case.review.steps:
-            facts["reviewing_bodies"] = "; ".join(step.body_name for step in case.review.steps)
-        return Change(with_base_wage(after, rulebook, act.at), facts)
+            details["reviewing_bodies"] = "; ".join(review_step.body_name for review_step in case.review.steps)
+        return Change(with_base_wage(after, rulebook, act.at), details)
 
 
 class Prepare(OnDecision):
@@ -78,6 +80,7 @@ class Prepare(OnDecision):
     """
 
     drawn: Annotated[DrawnPaper | None, LookedUp] = None
+    """The rendered paper; None until the update handler has rendered it."""
     base_wages: Annotated[tuple[BaseWage, ...], LookedUp] = ()
     """The base wages known now, including any entered after the draft was made."""
     endpoint = Endpoint("/preparation", "Prepare the signing copy")
@@ -106,16 +109,16 @@ class Prepare(OnDecision):
             # Another act changed the draft while it was being rendered.
             raise errors.DocumentNotPrepared(title=case.title)
 
-        new_unit_names = {
+        new_unit_names_by_nomination_id = {
             recipient.nomination_id: recipient.unit_name
             for drafted_recipient, recipient in zip(draft.recipients, recipients, strict=True)
             if recipient.unit_name != drafted_recipient.unit_name
         }
         after = replace(with_recipients(draft, recipients), paper=paper)
-        facts = {"sha256": paper.sha256} | new_unit_names
+        details = {"sha256": paper.sha256} | new_unit_names_by_nomination_id
         if does_preparation_change_content(case, after):
-            facts[CONTENT_CHANGED_FACT] = "yes"
-        return Change(after, facts)
+            details[CONTENT_CHANGED_FACT] = "yes"
+        return Change(after, details)
 
 
 class Sign(OnDecision):
@@ -148,12 +151,12 @@ class Sign(OnDecision):
         due_at = issue_deadline(act.at, rulebook)
         after = replace(after, signed_at=act.at, signed_paper=self.document, due_at=due_at)
 
-        facts = {"capacity": after.capacity, "assignment": after.assignment_id}
+        details = {"capacity": after.capacity, "assignment": after.assignment_id}
         if self.act is DecisionAct.HAND_IN:
-            facts |= {"signer": case.signer_name, "signer_id": case.signer_id}
-        facts |= {**build_prize_audit_facts(after), "sha256": self.document.sha256}
+            details |= {"signer": case.signer_name, "signer_id": case.signer_id}
+        details |= {**build_prize_audit_facts(after), "sha256": self.document.sha256}
         chairman_id = self.assignment.chairman_id if self.assignment and after.assignment_id else ""
-        return build_case_step(case, after, permission, act, facts, on_behalf_of=chairman_id)
+        return build_case_step(case, after, permission, act, details, on_behalf_of=chairman_id)
 
     def check_actor(self, case: Decision, act: Act) -> None:
         """Raise NotTheSigner unless the actor may submit the signed file."""
@@ -248,7 +251,7 @@ class Issue(OnDecision):
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         if case.numbered_paper is None or self.document is None:
             raise errors.DocumentNotPrepared(title=case.title)
-        facts = {"sha256": self.document.sha256, "number": case.number}
+        details = {"sha256": self.document.sha256, "number": case.number}
         return mark_issued_and_maybe_published(
-            replace(case, issued_paper=self.document), facts, act, publish=self.publish
+            replace(case, issued_paper=self.document), details, act, publish=self.publish
         )

@@ -78,9 +78,9 @@ class OnPaper(OnDecision):
         permission = self.require_permission(case, act.at)
         change = self.apply_change(case, act, rulebook)
         assignment = self.assignment if change.state.assignment_id else None
-        chairman = assignment.chairman_id if assignment else ""
-        facts = dict(change.facts)
-        return build_case_step(case, change.state, permission, act, facts, on_behalf_of=chairman)
+        chairman_id = assignment.chairman_id if assignment else ""
+        details = dict(change.facts)
+        return build_case_step(case, change.state, permission, act, details, on_behalf_of=chairman_id)
 
     def enter(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         """Record the paper's details, after checking that its signer had authority on its date."""
@@ -101,7 +101,7 @@ class OnPaper(OnDecision):
         if after.issued_paper is None:
             raise errors.DossierIncomplete(missing=PAPER_ORIGINAL_KIND)
 
-        facts = {
+        details = {
             "dated_on": self.signed_on.isoformat(),
             "signer": signer.name,
             "signer_id": signer.account_id,
@@ -109,7 +109,7 @@ class OnPaper(OnDecision):
             "assignment": after.assignment_id,
             "sha256": after.issued_paper.sha256,
         }
-        return Change(after, facts)
+        return Change(after, details)
 
 
 class IssueOnPaper(OnPaper):
@@ -179,8 +179,8 @@ class CorrectEntry(OnPaper):
         if (after.number, after.dated_on) != (case.number, case.dated_on):
             after = replace(after, numbers_before=(*case.numbers_before, case.number))
         if self.base_wages and self.signed_on != case.dated_on:
-            rules = replace(rulebook, base_wages=self.base_wages)
-            after = with_calculated_prizes(after, rules, end_of_day(self.signed_on))
+            rulebook_with_wages = replace(rulebook, base_wages=self.base_wages)
+            after = with_calculated_prizes(after, rulebook_with_wages, end_of_day(self.signed_on))
         return Change(after, {**change.facts, "number_before": case.number})
 
 

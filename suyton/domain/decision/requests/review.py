@@ -23,22 +23,24 @@ class OnReview(OnDecision):
     def get_role_scopes(self, case: Decision) -> Scopes:
         """Let the reviewer of another listed body pass the check of roles, to learn that it is not their turn."""
         role_scopes = dict(build_role_scopes(case))
-        own_body_ids = {office.scope_id for office in self.actor.appointments if office.role is Role.DRAFT_REVIEWER}
-        if role_scopes.get(Role.DRAFT_REVIEWER) not in own_body_ids:
-            for step in case.review.steps:
-                if step.body_id in own_body_ids:
-                    role_scopes[Role.DRAFT_REVIEWER] = step.body_id
+        actor_body_ids = {
+            appointment.scope_id for appointment in self.actor.appointments if appointment.role is Role.DRAFT_REVIEWER
+        }
+        if role_scopes.get(Role.DRAFT_REVIEWER) not in actor_body_ids:
+            for review_step in case.review.steps:
+                if review_step.body_id in actor_body_ids:
+                    role_scopes[Role.DRAFT_REVIEWER] = review_step.body_id
         return role_scopes
 
     def require_own_step(self, case: Decision, act: Act) -> ReviewStep:
         """Return the step that the actor may do now, or raise NotYourTurn or CannotReview."""
         permission = self.require_permission(case, act.at)
-        step = case.pending_review
-        if step is None or step.body_id != permission.capacity.scope_id:
-            raise errors.NotYourTurn(holder=step.body_name if step else case.signer_name)
+        review_step = case.pending_review
+        if review_step is None or review_step.body_id != permission.capacity.scope_id:
+            raise errors.NotYourTurn(holder=review_step.body_name if review_step else case.signer_name)
         if conflict := case.review.find_conflict(permission.name_author(act.actor), case.signer_id):
             raise errors.CannotReview(variant=conflict)
-        return step
+        return review_step
 
 
 class ClearDraft(OnReview):
@@ -50,10 +52,10 @@ class ClearDraft(OnReview):
     example = {"remark": "Đã kiểm tra nội dung và thể thức."}
 
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
-        step = self.require_own_step(case, act)
+        review_step = self.require_own_step(case, act)
         clearance = Clearance(self.name_author(case, act.at), act.actor.name, act.at, self.remark.strip() or None)
         after = replace(case, review=case.review.with_clearance(clearance), due_at=signing_deadline(act.at, rulebook))
-        return Change(after, {"reviewing_body": step.body_name})
+        return Change(after, {"reviewing_body": review_step.body_name})
 
 
 class ReturnDraft(OnReview):
@@ -65,9 +67,9 @@ class ReturnDraft(OnReview):
     example = {"reason": "Thiếu căn cứ pháp lý."}
 
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
-        step = self.require_own_step(case, act)
+        review_step = self.require_own_step(case, act)
         after = replace(case, reason=self.reason, review=replace(case.review, is_sent_back=True))
-        return Change(after, {"reviewing_body": step.body_name})
+        return Change(after, {"reviewing_body": review_step.body_name})
 
     def build_notice_facts(self, case: Decision) -> dict[str, str]:
         return {"by": self.actor.name}

@@ -20,37 +20,39 @@ ANNULMENT_HISTORY_TAGS = frozenset({*_RESULT_TAGS, *_ANNULMENT_TAGS, *list_audit
 
 
 def mark_annulled_lines(
-    tally: Tally, counts: PaperCounts, voters_chain: str, entries_by_chain: Mapping[str, Sequence[Entry]]
+    tally: Tally, paper_counts: PaperCounts, voting_body_chain: str, entries_by_chain: Mapping[str, Sequence[Entry]]
 ) -> Tally:
     """Return a round's or sitting's tally with annulled results marked, from its nominations' audit entries."""
 
-    def mark_line(line: TallyLine) -> TallyLine:
+    def mark_line(candidate_tally: TallyLine) -> TallyLine:
         is_annulled = (
-            line.result not in OPEN_TIE_RESULTS
-            and find_paper_count(counts, line.ballot_id or tally.ballot_id) is not None
-            and _is_last_result_annulled(entries_by_chain.get(f"nomination:{line.nomination_id}", ()), voters_chain)
+            candidate_tally.result not in OPEN_TIE_RESULTS
+            and find_paper_count(paper_counts, candidate_tally.ballot_id or tally.ballot_id) is not None
+            and _is_last_result_annulled(
+                entries_by_chain.get(f"nomination:{candidate_tally.nomination_id}", ()), voting_body_chain
+            )
         )
-        return replace(line, result=LineResult.ANNULLED) if is_annulled else line
+        return replace(candidate_tally, result=LineResult.ANNULLED) if is_annulled else candidate_tally
 
     return replace(tally, lines=tuple(map(mark_line, tally.lines)))
 
 
-def _is_last_result_annulled(entries: Iterable[Entry], voters_chain: str) -> bool:
+def _is_last_result_annulled(entries: Iterable[Entry], voting_body_chain: str) -> bool:
     """Return whether the last result that this round or sitting gave a nomination is annulled."""
     # Keys and stages are read instead of facts, which are erased with a dossier.
-    is_own_result = False
-    annulment: Entry | None = None
+    is_last_result_from_body = False
+    annulment_entry: Entry | None = None
     for entry in entries:
         if entry.tag in _RESULT_TAGS:
-            is_own_result = entry.key.startswith(f"{voters_chain}:")
-            if is_own_result:
-                annulment = None
-        elif is_own_result and entry.tag in _ANNULMENT_TAGS:
-            annulment = entry
+            is_last_result_from_body = entry.key.startswith(f"{voting_body_chain}:")
+            if is_last_result_from_body:
+                annulment_entry = None
+        elif is_last_result_from_body and entry.tag in _ANNULMENT_TAGS:
+            annulment_entry = entry
         elif (
-            is_own_result
-            and annulment
-            and (entry.stage_from, entry.stage_to) == (annulment.stage_to, annulment.stage_from)
+            is_last_result_from_body
+            and annulment_entry
+            and (entry.stage_from, entry.stage_to) == (annulment_entry.stage_to, annulment_entry.stage_from)
         ):
-            annulment = None  # it was undone
-    return annulment is not None
+            annulment_entry = None  # it was undone
+    return annulment_entry is not None

@@ -45,7 +45,9 @@ class DossierReturn:
     """The last return of a dossier, and the unit's answer if it has sent one."""
 
     returned: SealedEntry
+    """The audit entry of the return."""
     resubmitted: SealedEntry | None = None
+    """The audit entry of the unit's resubmission; None until it has sent one."""
     new_papers: tuple[DocumentReference, ...] = ()
     removed_papers: tuple[DocumentReference, ...] = ()
 
@@ -61,6 +63,7 @@ class DossierReturn:
 @dataclass(frozen=True)
 class DossierVersions:
     current: tuple[DocumentReference, ...]
+    """The papers that are neither replaced nor removed."""
     replaced: tuple[DocumentReference, ...]
     """Newest first, after those that the unit removed."""
     last_return: DossierReturn | None
@@ -92,7 +95,7 @@ class _DossierHistory:
             self.removed_papers = []
             self.last_return = None
         else:
-            self._ids_added_by_others |= {_identify(paper) for paper in entry.attachments} - self.sent_ids
+            self._ids_added_by_others |= {_get_paper_id(paper) for paper in entry.attachments} - self.sent_ids
 
     def _read_resubmission(self, sealed_entry: SealedEntry) -> None:
         entry = sealed_entry.entry
@@ -109,8 +112,11 @@ class _DossierHistory:
             self.last_return = DossierReturn(self.last_return.returned, sealed_entry, new_papers, removed_papers)
 
     def _read_unit_papers(self, entry: Entry) -> None:
-        """Note the papers that a proposal or a resubmission adds, replaces and removes."""
-        attachments_by_id = {_identify(paper): paper for paper in entry.attachments}
+        """Note the papers that a proposal or a resubmission adds, replaces and removes.
+
+        An attached paper replaces the current ones of its kind, unless the entry's `ADDED_FACT` names that kind.
+        """
+        attachments_by_id = {_get_paper_id(paper): paper for paper in entry.attachments}
         self._papers_by_id |= attachments_by_id
 
         # Version 1.1 attached the bloc's papers to the unit's resubmission too.
@@ -125,13 +131,13 @@ class _DossierHistory:
 
 def sort_dossier_versions(case: Nomination, entries: Sequence[SealedEntry]) -> DossierVersions:
     """Separate a dossier's current papers from those that the unit replaced. ``entries`` must be in order."""
-    links = UndoLinks(entries)
+    undo_links = UndoLinks(entries)
     history = _DossierHistory()
     for sealed_entry in entries:
-        if not links.get_link(sealed_entry).undone_by:
+        if not undo_links.get_link(sealed_entry).undone_by:
             history.read_entry(sealed_entry)
 
-    removed_papers = [paper for paper in history.removed_papers if _identify(paper) not in history.sent_ids]
+    removed_papers = [paper for paper in history.removed_papers if _get_paper_id(paper) not in history.sent_ids]
     replaced_papers = _select_papers(reversed(case.dossier), history.sent_ids - history.current_ids)
     former_papers = (*dict.fromkeys(removed_papers), *replaced_papers)
     return DossierVersions(
@@ -147,28 +153,28 @@ def build_rewording_facts(before: Nomination, step: Step[Nomination]) -> dict[st
     if step.entry.tag not in _PROPOSAL_TAGS | _RESUBMISSION_TAGS:
         return {}
 
-    facts = {}
-    for field in _TEXT_FIELDS:
-        old_text = _get_text(before, field)
-        new_text = _get_text(step.state, field)
+    details = {}
+    for field_name in _TEXT_FIELDS:
+        old_text = _get_text(before, field_name)
+        new_text = _get_text(step.state, field_name)
         if old_text.split() != new_text.split():
-            facts[f"old_{field}"] = old_text
-            facts[f"new_{field}"] = new_text
-    return facts
+            details[f"old_{field_name}"] = old_text
+            details[f"new_{field_name}"] = new_text
+    return details
 
 
 def list_rewordings(entry: Entry) -> Iterator[Rewording]:
-    for field in _TEXT_FIELDS:
-        if f"old_{field}" in entry.facts:
-            yield Rewording(field, entry.facts[f"old_{field}"], entry.facts[f"new_{field}"])
+    for field_name in _TEXT_FIELDS:
+        if f"old_{field_name}" in entry.facts:
+            yield Rewording(field_name, entry.facts[f"old_{field_name}"], entry.facts[f"new_{field_name}"])
 
 
-def _get_text(case: Nomination, field: str) -> str:
-    if field == "honorific":
+def _get_text(case: Nomination, field_name: str) -> str:
+    if field_name == "honorific":
         return case.particulars.honorific_text
-    if field in {"post", "address", "printed_details"}:
-        return str(getattr(case.particulars, field))
-    return str(getattr(case, field))
+    if field_name in {"post", "address", "printed_details"}:
+        return str(getattr(case.particulars, field_name))
+    return str(getattr(case, field_name))
 
 
 def build_file_id(paper: DocumentReference) -> str:
@@ -186,15 +192,15 @@ def list_removed_papers(entry: Entry) -> list[PaperId]:
 
 def _replace_papers(current_ids: set[PaperId], sent_ids: set[PaperId], attached_ids: set[PaperId]) -> set[PaperId]:
     """Return the current papers after the attached ones have replaced those of their kinds."""
-    paper_ids = set(current_ids)
+    resulting_ids = set(current_ids)
     for kind in {kind for kind, _ in attached_ids}:
         new_ids = _select_ids_of_kind(attached_ids, kind)
         old_ids = _select_ids_of_kind(current_ids, kind)
         # Version 1.1 attached every earlier file of a kind that the unit did not touch.
         is_untouched = old_ids <= new_ids <= sent_ids
         if not is_untouched:
-            paper_ids = (paper_ids - old_ids) | new_ids
-    return paper_ids
+            resulting_ids = (resulting_ids - old_ids) | new_ids
+    return resulting_ids
 
 
 def _select_ids_of_kind(paper_ids: set[PaperId], wanted_kind: str | None) -> set[PaperId]:
@@ -202,8 +208,8 @@ def _select_ids_of_kind(paper_ids: set[PaperId], wanted_kind: str | None) -> set
 
 
 def _select_papers(papers: Iterable[DocumentReference], paper_ids: set[PaperId]) -> tuple[DocumentReference, ...]:
-    return tuple(paper for paper in papers if _identify(paper) in paper_ids)
+    return tuple(paper for paper in papers if _get_paper_id(paper) in paper_ids)
 
 
-def _identify(paper: DocumentReference) -> PaperId:
+def _get_paper_id(paper: DocumentReference) -> PaperId:
     return paper.kind, paper.sha256

@@ -39,7 +39,7 @@ The cause is the last such act before the entry.
 """
 
 _TAGS_WITH_NUMBERS = ("clerk:decision:issued", ISSUED_ON_PAPER, "bloc:ballot:counted", "bloc:ballot:tied")
-BODY_TAGS_TO_LOAD = frozenset(_TAGS_WITH_NUMBERS).union(SIGNATURE_TAGS, SUPERSEDING_TAGS, *CAUSING_TAGS.values())
+LIST_TAGS_TO_LOAD = frozenset(_TAGS_WITH_NUMBERS).union(SIGNATURE_TAGS, SUPERSEDING_TAGS, *CAUSING_TAGS.values())
 
 
 def find_causing_chain_id(entry: Entry) -> str:
@@ -53,11 +53,11 @@ def find_causing_chain_id(entry: Entry) -> str:
     return entry.facts.get("source", chain_in_key)
 
 
-def _find_causing_entry(entry: Entry, entries: Iterable[Entry]) -> Entry | None:
+def _find_causing_entry(entry: Entry, list_entries: Iterable[Entry]) -> Entry | None:
     nomination_id = entry.case_id
     causing_entries = [
         list_entry
-        for list_entry in entries
+        for list_entry in list_entries
         if list_entry.at <= entry.at
         and list_entry.tag in CAUSING_TAGS[entry.tag]
         and list_entry.facts.get("nomination", nomination_id) == nomination_id
@@ -65,47 +65,54 @@ def _find_causing_entry(entry: Entry, entries: Iterable[Entry]) -> Entry | None:
     return causing_entries[-1] if causing_entries else None
 
 
-def find_causing_signature(entry: Entry, entries: Sequence[Entry], signer_id: str = "") -> RecordedSignature | None:
+def find_causing_signature(
+    entry: Entry, list_entries: Sequence[Entry], signer_id: str = ""
+) -> RecordedSignature | None:
     """Find the signature that caused an audit entry, as it was last corrected."""
-    act = _find_causing_entry(entry, entries)
-    if act is None or act.tag not in SIGNATURE_TAGS:
+    causing_entry = _find_causing_entry(entry, list_entries)
+    if causing_entry is None or causing_entry.tag not in SIGNATURE_TAGS:
         return None
-    latest_entry = find_last_signature_correction(act, entries)
+    latest_entry = find_last_signature_correction(causing_entry, list_entries)
     return replace(
-        read_recorded_signature(latest_entry, entries, signer_id), is_from_later_correction=latest_entry is not act
+        read_recorded_signature(latest_entry, list_entries, signer_id),
+        is_from_later_correction=latest_entry is not causing_entry,
     )
 
 
 def find_who_caused_audit_entry(
-    entry: Entry, entries: Sequence[Entry], chair: Seat | None = None, signer_id: str = ""
+    entry: Entry, list_entries: Sequence[Entry], chair_seat: Seat | None = None, signer_id: str = ""
 ) -> Cause | None:
     """Find the person whose act on a round, sitting or decision caused this automatic audit entry.
 
-    ``entries`` must have only those audit entries of the list that the user may read.
+    ``list_entries`` must have only those audit entries of the list that the user may read.
     """
-    causing_entry = _find_causing_entry(entry, entries)
+    causing_entry = _find_causing_entry(entry, list_entries)
     if causing_entry is None:
         return None
 
-    facts: dict[str, str] = {}
-    for list_entry in entries:
+    details: dict[str, str] = {}
+    for list_entry in list_entries:
         if list_entry.at <= entry.at:
-            facts.update(list_entry.facts)
-    facts.update(entry.facts)
+            details.update(list_entry.facts)
+    details.update(entry.facts)
 
-    cause = Cause(causing_entry.chain, causing_entry.tag, number=facts.get("number", ""))
-    yes_votes = facts.get("yes")
-    member_count = entry.facts.get("members") or facts.get("electorate")
+    cause = Cause(causing_entry.chain, causing_entry.tag, number=details.get("number", ""))
+    yes_votes = details.get("yes")
+    member_count = entry.facts.get("members") or details.get("electorate")
     if yes_votes and member_count:
         cause = replace(cause, yes=int(yes_votes), of=int(member_count))
 
     if causing_entry.role == Role.PROCESS:
         cause = replace(cause, role=Role.COUNCIL_MEMBER.value)
-        return replace(cause, name=chair.name, account_id=chair.account_id, capacity=chair.post) if chair else cause
+        return (
+            replace(cause, name=chair_seat.name, account_id=chair_seat.account_id, capacity=chair_seat.post)
+            if chair_seat
+            else cause
+        )
 
     if causing_entry.tag in OFFICE_ENTRY_TAGS:
-        latest_entry = find_last_signature_correction(causing_entry, entries)
-        signature = read_recorded_signature(latest_entry, entries, signer_id)
+        latest_entry = find_last_signature_correction(causing_entry, list_entries)
+        signature = read_recorded_signature(latest_entry, list_entries, signer_id)
         is_first_entry = causing_entry.tag == ISSUED_ON_PAPER  # a correction's entry keeps its own number
         return replace(
             cause,

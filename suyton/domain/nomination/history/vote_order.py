@@ -39,23 +39,24 @@ def find_earliest_council_day(case: Nomination, entries: Sequence[Entry]) -> Ear
     entered.
     """
     entries = receipt_date.list_entries_since_proposal(entries)
-    deed_ended_on = get_stated_period(case)[1] if case.kind is CommendationKind.SUDDEN else None
-    days = [EarliestDay(deed_ended_on or receipt_date.get_first_day_of_achievement(case), "achievement")]
+    _, stated_last_day = get_stated_period(case)
+    deed_ended_on = stated_last_day if case.kind is CommendationKind.SUDDEN else None
+    lower_bounds = [EarliestDay(deed_ended_on or receipt_date.get_first_day_of_achievement(case), "achievement")]
 
-    if endorsement := _find_last_entry(entries, _ENDORSEMENT_TAGS):
-        days.append(EarliestDay(get_day_of_vote(endorsement), "bloc_vote"))
+    if endorsement_entry := _find_last_entry(entries, _ENDORSEMENT_TAGS):
+        lower_bounds.append(EarliestDay(get_day_of_vote(endorsement_entry), "bloc_vote"))
     if case.received_at and receipt_date.find_last_receipt_entry(entries):
-        days.append(EarliestDay(to_local_date(case.received_at), "receipt"))
-    return max(days)
+        lower_bounds.append(EarliestDay(to_local_date(case.received_at), "receipt"))
+    return max(lower_bounds)
 
 
 def find_last_vote_or_appraisal(entries: Sequence[Entry]) -> EarliestDay | None:
     """Return the day of a case's last vote or, if it had none, of its appraisal."""
     entries = receipt_date.list_entries_since_proposal(entries)
-    if vote := _find_last_entry(entries, _RECOMMENDATION_TAGS) or _find_last_entry(entries, _ENDORSEMENT_TAGS):
-        return EarliestDay(get_day_of_vote(vote), "vote")
-    if appraisal := _find_last_entry(entries, _APPRAISAL_TAGS):
-        return EarliestDay(to_local_date(appraisal.at), "appraisal")
+    if vote_entry := _find_last_entry(entries, _RECOMMENDATION_TAGS) or _find_last_entry(entries, _ENDORSEMENT_TAGS):
+        return EarliestDay(get_day_of_vote(vote_entry), "vote")
+    if appraisal_entry := _find_last_entry(entries, _APPRAISAL_TAGS):
+        return EarliestDay(to_local_date(appraisal_entry.at), "appraisal")
     return None
 
 
@@ -63,7 +64,7 @@ def _find_last_entry(entries: Sequence[Entry], tags: Collection[str]) -> Entry |
     return next((entry for entry in reversed(entries) if entry.tag in tags), None)
 
 
-def get_day_of_vote(result: Entry) -> date:
+def get_day_of_vote(result_entry: Entry) -> date:
     """Return the day of a vote: from the minutes if it was on paper, else from the audit entry of its result."""
-    held_at = result.facts.get(PAPER_COUNT_FACT)
-    return to_local_date(datetime.fromisoformat(held_at) if held_at else result.at)
+    held_at = result_entry.facts.get(PAPER_COUNT_FACT)
+    return to_local_date(datetime.fromisoformat(held_at) if held_at else result_entry.at)

@@ -48,10 +48,10 @@ class Propose(OnNomination):
         case = replace(case, is_readmitted_late=self.is_invited_late)
         if case.stage is NominationStage.IN_APPRAISAL:
             case = record_dossier_arrival(case, rulebook, act.at)
-        text = self.allowance_reason.strip()
-        reason = AllowanceReason(text, act.actor.name, act.at) if text else None
-        facts = drop_empty_values({"allowance_reason": text}) | {"rules_sha256": case.pack_sha256}
-        return Change(replace(case, summary=self.summary, allowance_reason=reason), facts)
+        reason_text = self.allowance_reason.strip()
+        allowance_reason = AllowanceReason(reason_text, act.actor.name, act.at) if reason_text else None
+        details = drop_empty_values({"allowance_reason": reason_text}) | {"rules_sha256": case.pack_sha256}
+        return Change(replace(case, summary=self.summary, allowance_reason=allowance_reason), details)
 
     def validate_and_apply(self, case: Nomination, act: Act, rulebook: Rulebook) -> Step[Nomination]:
         try:
@@ -195,18 +195,19 @@ class PassAppraisal(OnNomination):
             )
         opinions.check_opinions_and_objections_settled(case, act.at, is_after_council=False)
 
-        facts = {"own_unit": case.unit_name} if act.actor.holds(UNIT, case.unit_id, act.at) else {}
+        details = {"own_unit": case.unit_name} if act.actor.holds(UNIT, case.unit_id, act.at) else {}
         if self.judgement is None:
-            return Change(case, facts)
+            return Change(case, details)
 
         verdict = self.judgement.verdict
         record = self.judgement.evidence.record
         appraisal.check_eligible_to_pass_appraisal(verdict, rulebook, self.remark)
         if not case.initiatives and record.initiative_uses is not None:
             # The unit named no initiatives, so the appraisal chooses which ones count for this award.
-            claim_facts = ClaimFacts(record, appraisal.build_eligibility_check_input(case, None, act.at), rulebook)
+            claim = appraisal.build_eligibility_check_input(case, leads_bloc=None, at=act.at)
+            claim_facts = ClaimFacts(record, claim, rulebook)
             case = replace(case, counted_initiatives=choose_initiatives(claim_facts, verdict.ground_id))
-        return Change(case, facts | appraisal.build_verdict_audit_facts(verdict, self.actor.name))
+        return Change(case, details | appraisal.build_verdict_audit_facts(verdict, self.actor.name))
 
 
 class ConcludeOpinions(OnNomination):
@@ -273,8 +274,8 @@ class Resubmit(OnNomination):
         if self.remark.strip():
             return
 
-        old_files = {(paper.kind, paper.sha256) for paper in case.dossier}
-        new_kinds = {paper.kind for paper in self.dossier if (paper.kind, paper.sha256) not in old_files}
+        old_file_ids = {(paper.kind, paper.sha256) for paper in case.dossier}
+        new_kinds = {paper.kind for paper in self.dossier if (paper.kind, paper.sha256) not in old_file_ids}
         if missing_kinds := [kind for kind in case.to_bring if kind not in new_kinds]:
             raise errors.DossierIncomplete(missing=", ".join(missing_kinds))
         if not (new_kinds or self.remove or _list_changed_texts(case, after)):
@@ -288,13 +289,13 @@ class Resubmit(OnNomination):
         check_merit_length(after.merit)
 
         removed_papers = self._find_files_to_remove(case, award.papers(case.kind, case.ground_id))
-        facts = {
+        details = {
             "changed_texts": ", ".join(_list_changed_texts(case, after)),
             ADDED_FACT: OTHER_KIND if any(paper.kind == OTHER_KIND for paper in self.dossier) else "",
             REMOVED_FACT: ", ".join(map(build_file_id, removed_papers)),
         }
         dossier = tuple(paper for paper in case.dossier if paper not in removed_papers)
-        return Change(replace(after, dossier=dossier), drop_empty_values(facts))
+        return Change(replace(after, dossier=dossier), drop_empty_values(details))
 
     def _reword(self, case: Nomination) -> Nomination:
         """Return the case with the request's texts. An empty text keeps the old one, unless its field is erased."""
@@ -342,12 +343,12 @@ class Resubmit(OnNomination):
 
 
 def _list_changed_texts(before: Nomination, after: Nomination) -> list[str]:
-    is_changed = {
+    is_changed_by_field_name = {
         "summary": after.summary.split() != before.summary.split(),
         "merit": after.merit != before.merit,
         "particulars": after.particulars != before.particulars,
     }
-    return [name for name, differs in is_changed.items() if differs]
+    return [field_name for field_name, differs in is_changed_by_field_name.items() if differs]
 
 
 class ReturnForSupplement(OnNomination):
@@ -362,9 +363,9 @@ class ReturnForSupplement(OnNomination):
 
     def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         paper_names = [name.strip() for name in ",".join(self.to_bring).split(",")]
-        papers = tuple(dict.fromkeys(name for name in paper_names if name))
-        facts = {"to_bring": ", ".join(papers)} if papers else {}
-        return Change(replace(case, to_bring=papers), facts)
+        requested_papers = tuple(dict.fromkeys(name for name in paper_names if name))
+        details = {"to_bring": ", ".join(requested_papers)} if requested_papers else {}
+        return Change(replace(case, to_bring=requested_papers), details)
 
     def build_notice_facts(self, case: Nomination) -> Mapping[str, str]:
         variant = "held" if case.is_held else "bloc" if case.is_returned_by_bloc else ""

@@ -36,7 +36,7 @@ class CorrectSpelling(OnNomination):
     erase: tuple[Literal["honorific", "post", "address", "printed_details"], ...] = ()
     """The fields to empty, unless they are given a new value."""
     name_on_record: Annotated[str | None, LookedUp] = field(default=None, kw_only=True)
-    """The name that drafts print, if it is no longer the case's."""
+    """The name on the nominee's record, which drafts print, if it is no longer the case's."""
     endpoint = Endpoint("/spelling", "Correct a typing slip before the signature", stage="awaiting_decision")
     example = {"post": "Chuyên viên", "reason": "Lỗi đánh máy."}
     refusals = [
@@ -51,6 +51,7 @@ class CorrectSpelling(OnNomination):
     ]
 
     def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
+        """Apply the correction. Without any change, sending the case's own name restores it on the record."""
         if not self.is_called_for(case):
             raise errors.NomineeIsUnit()
 
@@ -75,12 +76,12 @@ class CorrectSpelling(OnNomination):
             printed_address=after.particulars.address,
             stated_address=case.stated_address,
         )
-        facts = {"old_line": correction.old_line, "new_line": correction.new_line}
+        details = {"old_line": correction.old_line, "new_line": correction.new_line}
         if after.subject_name != case.subject_name:
-            facts[OLD_NAME_FACT] = case.subject_name
+            details[OLD_NAME_FACT] = case.subject_name
         elif after == case:
-            facts[RESTORED_NAME_FACT] = case.subject_name
-        return Change(replace(after, spelling_corrections=(*case.spelling_corrections, correction)), facts)
+            details[RESTORED_NAME_FACT] = case.subject_name
+        return Change(replace(after, spelling_corrections=(*case.spelling_corrections, correction)), details)
 
     def _respell_name(self, case: Nomination) -> str:
         name = " ".join(self.name.split()) or case.subject_name
@@ -90,14 +91,15 @@ class CorrectSpelling(OnNomination):
         return name
 
     def _rewrite_particulars(self, case: Nomination) -> Particulars:
-        before = case.particulars
+        old_particulars = case.particulars
         return replace(
-            before,
-            honorific=self.honorific or (None if "honorific" in self.erase else before.honorific),
-            post=self.post.strip() or ("" if "post" in self.erase else before.post),
-            address=self.address.strip() or (case.home_unit_name if "address" in self.erase else before.address),
+            old_particulars,
+            honorific=self.honorific or (None if "honorific" in self.erase else old_particulars.honorific),
+            post=self.post.strip() or ("" if "post" in self.erase else old_particulars.post),
+            address=self.address.strip()
+            or (case.home_unit_name if "address" in self.erase else old_particulars.address),
             printed_details=self.printed_details.strip()
-            or ("" if "printed_details" in self.erase else before.printed_details),
+            or ("" if "printed_details" in self.erase else old_particulars.printed_details),
         )
 
     @classmethod

@@ -49,7 +49,7 @@ class ChangeMembers(OnRound):
         return members.change_members(case, self.to_bloc_year(case), self.unit_names or {})
 
     def to_bloc_year(self, case: BlocRound) -> BlocYear:
-        unit_ids = tuple(dict.fromkeys(self.member_unit_ids or (line.unit_id for line in case.scores)))
+        unit_ids = tuple(dict.fromkeys(self.member_unit_ids or (unit_score.unit_id for unit_score in case.scores)))
         return BlocYear(
             bloc_id=case.bloc_id,
             year=case.year,

@@ -27,22 +27,26 @@ class AssignChecks(OnRound):
     def apply_change(self, case: BlocRound, act: Act, rulebook: Rulebook) -> Change[BlocRound]:
         checkers_by_unit_id = {check.unit_id: check.by_unit_id for check in self.checks}
         for unit_id, by_unit_id in checkers_by_unit_id.items():
-            line = case.line(unit_id)
-            if case.line(by_unit_id) == line:
-                raise errors.OwnScore(unit=line.unit_name)
+            unit_score = case.line(unit_id)
+            if case.line(by_unit_id) == unit_score:
+                raise errors.OwnScore(unit=unit_score.unit_name)
 
-        lines = (replace(line, checker=checkers_by_unit_id.get(line.unit_id, "")) for line in case.scores)
-        facts = {f"{unit_id}:checker": by_unit_id for unit_id, by_unit_id in checkers_by_unit_id.items()}
-        return Change(replace(case, scores=tuple(lines)), facts)
+        unit_scores = (
+            replace(unit_score, checker=checkers_by_unit_id.get(unit_score.unit_id, "")) for unit_score in case.scores
+        )
+        details = {f"{unit_id}:checker": by_unit_id for unit_id, by_unit_id in checkers_by_unit_id.items()}
+        return Change(replace(case, scores=tuple(unit_scores)), details)
 
 
 def suggest_cross_checkers(round_: BlocRound) -> tuple[Check, ...]:
     """Return the current cross-check assignments or, if there are none, assign each unit to check the next unit."""
-    current_checks = tuple(Check(line.unit_id, round_.find_checker_id(line) or "") for line in round_.competitors)
+    current_checks = tuple(
+        Check(unit_score.unit_id, round_.find_checker_id(unit_score) or "") for unit_score in round_.competitors
+    )
     if any(check.by_unit_id for check in current_checks):
         return current_checks
 
-    unit_ids = [line.unit_id for line in round_.voters]
+    unit_ids = [unit_score.unit_id for unit_score in round_.voters]
     checks_of_ended_units = (check for check in current_checks if check.unit_id not in unit_ids)
     return (*map(Check, unit_ids[1:] + unit_ids[:1], unit_ids), *checks_of_ended_units)
 
@@ -56,6 +60,7 @@ class DisputeCheck(OnRound):
     unit_id: str
     reason: Reason
     criterion: str = ""
+    """The code of the disputed criterion; empty for the whole cross-check."""
     endpoint = Endpoint("/disputes", "Answer a cross-check")
     example = {"unit_id": "ban-dan-toc", "criterion": "",
                "reason": "Báo cáo đã gửi đúng hạn, ngày 15/6."}  # fmt: skip
@@ -66,13 +71,15 @@ class DisputeCheck(OnRound):
 
     def apply_change(self, case: BlocRound, act: Act, rulebook: Rulebook) -> Change[BlocRound]:
         """Record a unit's dispute of a cross-check that changed its points, replacing one on the same criterion."""
-        line = case.line(self.unit_id)
+        unit_score = case.line(self.unit_id)
         disputable_codes = {
             "",
-            *(criterion.code for criterion in score_table.list_cross_check_changes(case.table, line)),
+            *(criterion.code for criterion in score_table.list_cross_check_changes(case.table, unit_score)),
         }
-        if not line.is_checked_otherwise or self.criterion not in disputable_codes:
-            raise errors.NothingToDispute(unit=line.unit_name)
-        other_disputes = (dispute for dispute in line.disputes if dispute.criterion != self.criterion)
-        disputed_line = replace(line, disputes=(*other_disputes, score_table.Dispute(self.criterion, self.reason)))
-        return Change(with_unit_scores(case, disputed_line), {"unit": self.unit_id})
+        if not unit_score.is_checked_otherwise or self.criterion not in disputable_codes:
+            raise errors.NothingToDispute(unit=unit_score.unit_name)
+        other_disputes = (dispute for dispute in unit_score.disputes if dispute.criterion != self.criterion)
+        disputed_score = replace(
+            unit_score, disputes=(*other_disputes, score_table.Dispute(self.criterion, self.reason))
+        )
+        return Change(with_unit_scores(case, disputed_score), {"unit": self.unit_id})

@@ -120,11 +120,15 @@ class Adoption(OnRound):
     ) -> scores.ScoredChange:
         """Adopt the final scores or, once scoring is over, correct them."""
         if case.stage is RoundStage.SCORING:
-            adoption = scores.adopt_final_scores(case.with_endings(self.endings), scale, finals, act.at, rulebook)
+            adoption_change = scores.adopt_final_scores(
+                case.with_endings(self.endings), scale, finals, act.at, rulebook
+            )
             if self.contenders is None:
-                return adoption
-            after = top_rank_awards.with_first_invitations(case, adoption.state, self.contenders, act.at, rulebook)
-            return replace(adoption, state=after)
+                return adoption_change
+            after = top_rank_awards.with_first_invitations(
+                case, adoption_change.state, self.contenders, act.at, rulebook
+            )
+            return replace(adoption_change, state=after)
 
         top_rank_awards.check_may_correct_scores(
             case, act.actor, act.at, is_contested=self.is_contested, is_signed=self.is_signed
@@ -133,14 +137,16 @@ class Adoption(OnRound):
             raise errors.ReasonMissing(act=self.act.value)
 
         change = scores.correct_final_scores(case, scale, finals, self.reason, rulebook)
-        if CORRECTED_SCORES_FACT not in change.facts and not (
-            case.has_result
-            and top_rank_awards.do_endings_change_lead(case, self.endings, self.contenders or (), rulebook)
-        ):
-            raise errors.ScoresUnchanged()
+        if CORRECTED_SCORES_FACT not in change.facts:
+            has_ending_changed_lead = case.has_result and top_rank_awards.do_endings_change_lead(
+                case, self.endings, self.contenders or (), rulebook
+            )
+            if not has_ending_changed_lead:
+                raise errors.ScoresUnchanged()
         return replace(change, state=self._follow_scores(case, change.state, act.at, rulebook))
 
     def _follow_scores(self, before: BlocRound, after: BlocRound, at: datetime, rulebook: Rulebook) -> BlocRound:
+        """Let the candidates for the leaders' awards follow the corrected scores: displace, invite and readmit."""
         if self.contenders is None:
             return compatibility.update_candidates_after_score_correction(after, self.passed_over, at, rulebook)
         after = scores.with_earlier_reasons(before, after)
@@ -160,6 +166,7 @@ class AdoptScores(Adoption):
     """
 
     finals: tuple[FinalScore, ...]
+    """The final score of each unit."""
     remark: Remark = ""
     endpoint = Endpoint("/adoption", "Adopt the scores")
     example = {"finals": [{"unit_id": "ban-dan-toc", "score": "97.5", "reason": ""}], "remark": ""}
@@ -189,6 +196,7 @@ class OpenBallot(OnCandidates):
 
     closes_at: datetime
     place: str = ""
+    """The location of the vote."""
     tellers: tuple[str, ...] = ()
     """The counting team: its head, then its secretary, then its members."""
     nominations: Annotated[tuple[Nomination, ...] | None, LookedUp] = None
@@ -225,9 +233,9 @@ class OpenBallot(OnCandidates):
         )
         meeting = build_meeting_place_and_tellers(self.place, self.tellers)
         after = replace(opened_round, meeting=meeting)
-        facts = {"ballot": after.ballot_id, "closes_at": self.closes_at.isoformat()}
-        facts |= round_ballot.build_open_dossier_facts(self.list_skipped_dossiers(case, rulebook, act.at))
-        return Change(after, facts | build_meeting_audit_facts(meeting))
+        details = {"ballot": after.ballot_id, "closes_at": self.closes_at.isoformat()}
+        details |= round_ballot.build_open_dossier_facts(self.list_skipped_dossiers(case, rulebook, act.at))
+        return Change(after, details | build_meeting_audit_facts(meeting))
 
     def list_skipped_dossiers(self, case: BlocRound, rulebook: Rulebook, at: datetime) -> tuple[Nomination, ...]:
         """List the returned dossiers that the ballot leaves out, although they can still be mended."""

@@ -69,20 +69,20 @@ class EnterPaperCount(OnCandidates):
         case = case.with_endings(self.endings)
         confirmed_counts = paper_count.list_confirmed_counts(case.paper_counts)
         replaced_counts = paper_vote.list_replaced_counts(case, self.replaces)
-        earlier_times = [
+        earlier_vote_times = [
             count.held_at for count in confirmed_counts if not count.is_replaced and count not in replaced_counts
         ]
         # Rows of the first minutes may be entered after a later vote, so only the first sets the earliest day.
-        earliest_time = min(earlier_times, default=datetime(case.year, 1, 1, tzinfo=HANOI))
+        earliest_time = min(earlier_vote_times, default=datetime(case.year, 1, 1, tzinfo=HANOI))
         paper_count.check_time_of_vote(self.held_at, earliest_time, act.at)
 
         count = self._build_count(case, act)
-        facts = count.facts()
+        details = count.facts()
         if self.nominations is not None:
             paper_vote.check_rows(case, count, self.nominations, rulebook)
-            facts |= paper_count_effects.preview_count(case, count, self.nominations, rulebook).tally.facts()
-            facts |= round_ballot.build_open_dossier_facts(self.list_skipped_dossiers(case, rulebook, act.at))
-        return Change(replace(case, paper_counts=(*confirmed_counts, count)), facts)
+            details |= paper_count_effects.preview_count(case, count, self.nominations, rulebook).tally.facts()
+            details |= round_ballot.build_open_dossier_facts(self.list_skipped_dossiers(case, rulebook, act.at))
+        return Change(replace(case, paper_counts=(*confirmed_counts, count)), details)
 
     @property
     def unlisted_nominations(self) -> list[Nomination]:

@@ -23,8 +23,8 @@ class LaunchYear(OnRound):
     def apply_change(self, case: BlocRound, act: Act, rulebook: Rulebook) -> Change[BlocRound]:
         plan = build_year_plan(self.plan, self.papers, case.year, act.at, rulebook)
         after = replace(case, plan=plan)
-        until = after.registrations_due_at
-        return Change(after, {"until": until.isoformat()} if until else {})
+        registrations_due_at = after.registrations_due_at
+        return Change(after, {"until": registrations_due_at.isoformat()} if registrations_due_at else {})
 
 
 class Register(OnRound):
@@ -46,8 +46,8 @@ class Register(OnRound):
         return build_role_scopes(case, self.unit_id)
 
     def apply_change(self, case: BlocRound, act: Act, rulebook: Rulebook) -> Change[BlocRound]:
-        until = case.registrations_due_at
-        if until and act.at > until and not self.reason.strip():
+        registrations_due_at = case.registrations_due_at
+        if registrations_due_at and act.at > registrations_due_at and not self.reason.strip():
             raise errors.ReasonMissing(act=self.act.value)
         award_ids = tuple(rulebook.award(award_id).id for award_id in dict.fromkeys(self.award_ids))
         registration = Registration(award_ids, self.targets, act.at)
@@ -78,5 +78,5 @@ class OpenScoring(OnRound):
 
     def apply_change(self, case: BlocRound, act: Act, rulebook: Rulebook) -> Change[BlocRound]:
         check_deadline_in_future(self.scores_due_at, act.at)
-        facts = {"scores_due_at": self.scores_due_at.isoformat()}
-        return Change(replace(case, scores_due_at=self.scores_due_at), facts)
+        details = {"scores_due_at": self.scores_due_at.isoformat()}
+        return Change(replace(case, scores_due_at=self.scores_due_at), details)

@@ -54,21 +54,21 @@ class AdoptScoreTable(OnRound):
         table = score_table.ScoreTable(self.criteria, self.decimals, self.bonus_maximum, version)
         if self.scale is not None:
             score_table.check_stated_scale(self.scale)
-        scale = rulebook.get_score_maximum(case.bloc_id) if self.scale is None else self.scale
-        score_table.check_score_table(table, scale)
+        expected_total = rulebook.get_score_maximum(case.bloc_id) if self.scale is None else self.scale
+        score_table.check_score_table(table, expected_total)
 
-        scored_lines = [line for line in case.scores if line.self_score is not None]
-        if scored_lines and not self.reason.strip():
+        scored_members = [unit_score for unit_score in case.scores if unit_score.self_score is not None]
+        if scored_members and not self.reason.strip():
             raise errors.ReasonMissing(act=self.act.value)
 
-        blank_lines = tuple(line.unscored for line in case.scores)
-        facts = {
+        unscored_members = tuple(unit_score.unscored for unit_score in case.scores)
+        details = {
             "table_version": str(version),
             "criteria": str(len(table.criteria)),
             "table_sha256": table.sha256,
-            "scores_voided": str(len(scored_lines)),
+            "scores_voided": str(len(scored_members)),
         }
-        return Change(replace(case, table=table, scores=blank_lines), facts)
+        return Change(replace(case, table=table, scores=unscored_members), details)
 
 
 class OnSheets(OnRound):
@@ -99,8 +99,12 @@ class OnSheets(OnRound):
 
     @property
     def attached_files(self) -> tuple[DocumentReference, ...]:
-        lines: tuple[score_table.SheetLine, ...] = getattr(self, "lines", ())
-        return tuple(dict.fromkeys(paper for line in lines for paper in line.evidence))
+        criterion_scores: tuple[score_table.SheetLine, ...] = getattr(self, "lines", ())
+        return tuple(
+            dict.fromkeys(
+                evidence_file for criterion_score in criterion_scores for evidence_file in criterion_score.evidence
+            )
+        )
 
 
 class SubmitSelfSheet(OnSheets):
@@ -109,6 +113,7 @@ class SubmitSelfSheet(OnSheets):
     unit_id: str
     table_version: int
     lines: tuple[score_table.SheetLine, ...]
+    """The criterion scores."""
     remark: Remark = ""
     act = RoundAct.SUBMIT_SELF_SCORE
     endpoint = Endpoint("/self-sheets", "Enter a unit's self-score by criterion")
@@ -132,6 +137,7 @@ class CrossCheckSheet(OnSheets):
     by_unit_id: str
     table_version: int
     lines: tuple[score_table.SheetLine, ...]
+    """The criterion scores."""
     remark: Remark = ""
     endings: Endings = field(default=None, kw_only=True)
     act = RoundAct.CROSS_CHECK_SCORE
@@ -175,6 +181,7 @@ class AdoptSheets(OnSheets, Adoption):
 
     table_version: int
     finals: tuple[score_table.FinalSheet, ...]
+    """The final sheet of each unit."""
     remark: Remark = ""
     act = RoundAct.ADOPT_SCORES
     endpoint = Endpoint("/sheet-adoption", "Adopt the score sheets of all units")

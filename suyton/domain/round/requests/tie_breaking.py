@@ -21,17 +21,19 @@ class BreakTie(OnRound):
     nomination_ids: tuple[str, ...]
     reason: Reason
     gone: Annotated[tuple[str, ...], LookedUp] = ()
-    """Nominations that take no place, besides those that the round knows as withdrawn."""
+    """The ids of withdrawn nominations, which take no place, besides those that the round knows of."""
     endpoint = Endpoint("/tie", "Break a tie of the bloc's ballot", defaults={"nomination_ids": ()})
     example = {"nomination_ids": ["2023.vhxh.ban-dan-toc.provincial_certificate_of_merit"],
                "reason": "Thành tích nổi trội hơn trong phong trào chung"}  # fmt: skip
     refusals = [errors.PaperCountPending, errors.TieBreakWrong, errors.SecondBallotDue]
 
     def apply_change(self, case: BlocRound, act: Act, rulebook: Rulebook) -> Change[BlocRound]:
-        rules = {rule.id: build_award_ballot_rule(case, rule) for rule in rulebook.awards}
-        tally = ties.apply_chairs_tie_choice(case.tally, self.nomination_ids, rules, (*case.withdrawn_ids, *self.gone))
-        facts = {"ballot": tally.ballot_id, **ties.build_choice_facts(tally, self.nomination_ids), **tally.facts()}
-        return Change(replace(case, tally=tally), facts)
+        rules_by_award_id = {award.id: build_award_ballot_rule(case, award) for award in rulebook.awards}
+        tally = ties.apply_chairs_tie_choice(
+            case.tally, self.nomination_ids, rules_by_award_id, (*case.withdrawn_ids, *self.gone)
+        )
+        details = {"ballot": tally.ballot_id, **ties.build_choice_facts(tally, self.nomination_ids), **tally.facts()}
+        return Change(replace(case, tally=tally), details)
 
     def check_before_accepting(self, case: BlocRound, at: datetime) -> None:
         paper_count.check_no_count_pending(case.paper_counts)
@@ -51,14 +53,14 @@ class HoldSecondBallot(OnRound):
     refusals = [errors.PaperCountPending, errors.NoSecondBallot, errors.DeadlineInPast]
 
     def apply_change(self, case: BlocRound, act: Act, rulebook: Rulebook) -> Change[BlocRound]:
-        rules = {rule.id: build_award_ballot_rule(case, rule) for rule in rulebook.awards}
-        second = ties.build_next_second_ballot(
-            case.tally, case.slate, rules, case.second, (*case.withdrawn_ids, *self.gone)
+        rules_by_award_id = {award.id: build_award_ballot_rule(case, award) for award in rulebook.awards}
+        second_ballot = ties.build_next_second_ballot(
+            case.tally, case.slate, rules_by_award_id, case.second, (*case.withdrawn_ids, *self.gone)
         )
         check_deadline_in_future(self.closes_at, act.at)
-        second = replace(second, holds_again=self.holds_again)
-        after = replace(case.with_endings(self.endings).with_next_ballot(self.closes_at), second=second)
-        return Change(after, {"ballot": after.ballot_id, **second.facts(self.closes_at)})
+        second_ballot = replace(second_ballot, holds_again=self.holds_again)
+        after = replace(case.with_endings(self.endings).with_next_ballot(self.closes_at), second=second_ballot)
+        return Change(after, {"ballot": after.ballot_id, **second_ballot.facts(self.closes_at)})
 
     def check_before_accepting(self, case: BlocRound, at: datetime) -> None:
         paper_count.check_no_count_pending(case.paper_counts)

@@ -35,17 +35,17 @@ class WithCurrentSeats(OnSitting):
         step = self.apply_to_current_seats(case.with_seats_of(self.council), act, rulebook)
         if not self.logs_seat_changes:
             return step
-        facts = {**step.entry.facts, **build_seat_change_facts(case.seats, step.state.seats)}
-        return Step(step.state, replace(step.entry, facts=facts))
+        details = {**step.entry.facts, **build_seat_change_facts(case.seats, step.state.seats)}
+        return Step(step.state, replace(step.entry, facts=details))
 
     def apply_to_current_seats(self, case: Sitting, act: Act, rulebook: Rulebook) -> Step[Sitting]:
         return super().validate_and_apply(case, act, rulebook)
 
 
-def check_not_already_held(sitting: Sitting, act: str) -> None:
+def check_not_already_held(sitting: Sitting, act_name: str) -> None:
     """Raise WrongStage for a past sitting, which can be neither opened nor moved."""
     if sitting.was_held:
-        raise errors.WrongStage(stage=sitting.stage.value, act=act, allowed="", variant="was_held")
+        raise errors.WrongStage(stage=sitting.stage.value, act=act_name, allowed="", variant="was_held")
 
 
 def check_sitting_in_future(meets_at: datetime, now: datetime) -> None:

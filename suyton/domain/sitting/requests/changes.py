@@ -40,6 +40,7 @@ class RecordStandIn(WithCurrentSeats):
     """The number of the written appointment."""
     dated_on: date
     paper: File = None
+    """The scan of the written appointment."""
     name: Annotated[str, LookedUp] = ""
     endpoint = Endpoint("/stand-ins", "Record a stand-in")
     example = {"member_id": "uy-vien-09", "account_id": "pho-giam-doc-so-y-te",
@@ -64,13 +65,17 @@ class RecordStandIn(WithCurrentSeats):
         if rulebook.stand_ins is not StandIns.ALLOWED:
             raise errors.StandInsNotAllowed(pack=rulebook.pack_id)
 
-        member = get_voting_seat(case, self.member_id, name=self.member_id)
+        member_seat = get_voting_seat(case, self.member_id, name=self.member_id)
         other_stand_ins = tuple(stand_in for stand_in in case.stand_ins if stand_in.member_id != self.member_id)
         # Earlier releases made a stand-in take a member's role, so only a seat held since the convening bars one.
-        member_ids = {seat.account_id for seat in case.first_seats if case.seat_of(seat.account_id)}
-        seats = tuple(seat for seat in case.seats if seat.account_id != self.account_id)
-        if self.account_id in {*member_ids, self.member_id, *(stand_in.account_id for stand_in in other_stand_ins)}:
-            raise errors.StandInHasSeat(name=self.name, member=member.name)
+        long_standing_member_ids = {seat.account_id for seat in case.first_seats if case.seat_of(seat.account_id)}
+        other_seats = tuple(seat for seat in case.seats if seat.account_id != self.account_id)
+        if self.account_id in {
+            *long_standing_member_ids,
+            self.member_id,
+            *(stand_in.account_id for stand_in in other_stand_ins),
+        }:
+            raise errors.StandInHasSeat(name=self.name, member=member_seat.name)
         if not self.number.strip() or self.paper is None:
             raise errors.StandInIncomplete()
 
@@ -84,8 +89,8 @@ class RecordStandIn(WithCurrentSeats):
             ends_with_own_seat=self.council is not None,
         )
 
-        facts = {
-            "member": member.name,
+        details = {
+            "member": member_seat.name,
             "stand_in": self.name,
             "number": self.number,
             "dated_on": self.dated_on.isoformat(),
@@ -95,8 +100,8 @@ class RecordStandIn(WithCurrentSeats):
         )
         is_council_member_at_committee = case.body is not Station.COUNCIL and self.account_id in council_member_ids
         if not is_council_member_at_committee:
-            facts[STAND_IN_ACCOUNT_FACT] = self.account_id
-        return Change(replace(case, seats=seats, stand_ins=(*other_stand_ins, new_stand_in)), facts)
+            details[STAND_IN_ACCOUNT_FACT] = self.account_id
+        return Change(replace(case, seats=other_seats, stand_ins=(*other_stand_ins, new_stand_in)), details)
 
 
 class RecordDiffering(OnSitting):
@@ -123,7 +128,7 @@ class RecordDiffering(OnSitting):
         """Record a voter's dissenting opinion on one item or, if none is named, on the whole agenda."""
         author_id = act.actor.account_id
         names_by_id = {voter.id: voter.name for voter in case.roll}
-        names_by_id |= {seat.account_id: seat.name for seat in case.voting}
+        names_by_id |= {seat.account_id: seat.name for seat in case.voting_seats}
         if author_id not in names_by_id:
             raise errors.NotASeat(names=errors.ListFact([act.actor.name]))
         if not self.text.strip():
@@ -138,10 +143,10 @@ class RecordDiffering(OnSitting):
             at=act.at,
             nomination_id=self.nomination_id,
         )
-        facts = {"text": opinion.text}
+        details = {"text": opinion.text}
         if self.nomination_id:
-            facts["nomination"] = self.nomination_id
-        return Change(replace(case, differing=(*case.differing, opinion)), facts)
+            details["nomination"] = self.nomination_id
+        return Change(replace(case, differing=(*case.differing, opinion)), details)
 
 
 class SetAsideItem(OnSitting):
@@ -153,6 +158,7 @@ class SetAsideItem(OnSitting):
 
     nomination_id: str
     way: Aside
+    """What happens to the item."""
     reason: Reason
     cause: HoldCause | None = None
     counting: Annotated[bool, LookedUp] = False

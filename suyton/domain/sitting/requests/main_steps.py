@@ -39,27 +39,27 @@ class Convene(OnSitting):
     """The nominations on the agenda; None until the handler has loaded them."""
 
     def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
-        if not case.voting:
+        if not case.voting_seats:
             raise errors.NoSeats(body=case.body.value)
         if not case.agenda:
             raise errors.NoCandidates()
         if case.was_held:
-            paper_count.check_time_of_vote(case.meets_at, earliest=None, now=act.at)
+            paper_count.check_time_of_vote(case.meets_at, earliest_time=None, now=act.at)
         else:
             check_sitting_in_future(case.meets_at, act.at)
         if self.nominations is not None:
             check_ready_for_sitting(self.nominations, case.body)
 
-        facts = {
+        details = {
             "meets_at": case.meets_at.isoformat(),
-            "members": str(case.members),
+            "members": str(case.member_count),
             "founding_decision": case.founding_decision,
             "body": case.body.value,
         }
         if case.was_held:
-            facts["entered_afterwards"] = act.at.isoformat()
+            details["entered_afterwards"] = act.at.isoformat()
         numbered_ids = tuple(item.nomination_id for item in case.agenda)
-        return Change(replace(case, numbered=numbered_ids), facts)
+        return Change(replace(case, numbered=numbered_ids), details)
 
 
 class AddItems(OnSitting):
@@ -130,11 +130,13 @@ class RecordPresence(WithCurrentSeats):
     """
 
     present: tuple[str, ...]
+    """The account ids of the members and stand-ins who are present."""
     closes_at: datetime
     postpone_to: datetime | None = None
     guests: tuple[Guest, ...] = ()
     """The guests who attend without a vote."""
     place: str = ""
+    """The location of the sitting."""
     tellers: tuple[str, ...] = ()
     """The counting team: its head, then its secretary, then its members."""
     places_left: Annotated[Mapping[str, int] | None, LookedUp] = None
@@ -174,17 +176,17 @@ class RecordPresence(WithCurrentSeats):
             raise errors.NoCandidates()
 
         quorum = compute_attendance_quorum(case, rulebook)
-        facts = {"present": str(voter_count), "quorum": str(quorum), "members": str(case.members)}
+        details = {"present": str(voter_count), "quorum": str(quorum), "members": str(case.member_count)}
         if voter_count < quorum:
             if self.postpone_to is None:
                 raise errors.NewTimeMissing(present=voter_count, quorum=quorum)
             permission = require_permission(case, SittingAct.MISS_QUORUM, act)
             postponement = postpone_sitting(case, self.postpone_to, act)
-            return build_case_step(case, postponement.state, permission, act, facts | dict(postponement.facts))
+            return build_case_step(case, postponement.state, permission, act, details | dict(postponement.facts))
 
         check_deadline_in_future(self.closes_at, act.at)
-        is_one_paper = case.vote_by is VoteBy.ONE_PAPER
-        ballot_id = f"{case.id}.b{case.times_postponed + 1}" if is_one_paper else ""
+        has_one_ballot_paper = case.vote_by is VoteBy.ONE_PAPER
+        ballot_id = f"{case.id}.b{case.times_postponed + 1}" if has_one_ballot_paper else ""
         meeting = build_meeting_place_and_tellers(self.place, self.tellers)
         after = replace(
             after,
@@ -198,9 +200,9 @@ class RecordPresence(WithCurrentSeats):
         )
 
         if ballot_id:
-            facts["ballot"] = ballot_id
-        facts |= attendance.build_guest_and_stand_in_facts(after)
-        return build_case_step(case, after, permission, act, facts | build_meeting_audit_facts(meeting))
+            details["ballot"] = ballot_id
+        details |= attendance.build_guest_and_stand_in_facts(after)
+        return build_case_step(case, after, permission, act, details | build_meeting_audit_facts(meeting))
 
 
 class CorrectPresence(OnSitting):
@@ -236,8 +238,8 @@ class CorrectPresence(OnSitting):
 
         arrived_names = (voter.name for voter in after.roll if voter not in case.roll)
         departed_names = (voter.name for voter in case.roll if voter not in after.roll)
-        facts = {"present": str(voter_count), "came": ", ".join(arrived_names), "left": ", ".join(departed_names)}
-        return Change(after, {name: value for name, value in facts.items() if value})
+        details = {"present": str(voter_count), "came": ", ".join(arrived_names), "left": ", ".join(departed_names)}
+        return Change(after, {name: value for name, value in details.items() if value})
 
 
 def _check_no_opinion_on_open_items(sitting: Sitting, seat: Seat) -> None:

@@ -76,7 +76,7 @@ def annul(database, issued):
 
 
 def list_golden_numbers(decision):
-    return [recipient.golden_number for recipient in apply_later_decisions(decision, changes=()).standing]
+    return [recipient.golden_number for recipient in apply_later_decisions(decision, later_decisions=()).standing]
 
 
 def peek_golden_book_number(database):
