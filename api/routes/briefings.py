@@ -30,7 +30,7 @@ from suyton.domain import errors
 from suyton.domain.ballot.ballot import Candidate
 from suyton.domain.ballot.paper_count import find_pending_count
 from suyton.domain.decision.briefing import Briefing, RecipientBriefing, list_facts_for_voters
-from suyton.domain.decision.changes import describe_correction
+from suyton.domain.decision.corrections import describe_correction
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.wording import Language, Wording
 

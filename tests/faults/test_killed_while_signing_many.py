@@ -8,7 +8,7 @@ import pytest
 from suyton.client import Json
 from suyton.demo.api_client import Site, SiteUser
 from suyton.demo.stories.council_story import KEY_PASSWORD, STANDING_OFFICER
-from suyton.domain.decision.signing import BATCH_HEARTBEAT_TIMEOUT, SigningBatchStatus
+from suyton.domain.decision.signing_batches import BATCH_HEARTBEAT_TIMEOUT, SigningBatchStatus
 from tests.environments.province import PASSWORD
 from tests.factories.workload import draft
 

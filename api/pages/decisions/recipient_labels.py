@@ -1,7 +1,7 @@
 """How pages name the recipients of a decision, so that namesakes cannot be mistaken."""
 
 from api.pages.base.context import PageContext
-from suyton.domain.decision.changes import apply_later_decisions
+from suyton.domain.decision.corrections import apply_later_decisions
 from suyton.domain.decision.namesakes import find_namesake_positions
 from suyton.domain.decision.state import Decision
 

@@ -22,9 +22,8 @@ from suyton.domain.decision.certificates import BoundCertificate, seal_holder_id
 from suyton.domain.decision.procedure import STAGES_BEFORE_ISSUE, DecisionStage
 from suyton.domain.decision.requests import Issue, IssueOnPaper, Number, Prepare, Sign
 from suyton.domain.decision.signers import check_actor_is_signer
-from suyton.domain.decision.signing import OpenedPaper
 from suyton.domain.decision.signing_mode import AllowedSigningMethods
-from suyton.domain.decision.stale_reads import check_unchanged_since
+from suyton.domain.decision.stale_reads import OpenedPaper, check_unchanged_since
 from suyton.domain.decision.state import Decision, check_cleared
 from suyton.domain.documents import DocumentReference
 from suyton.domain.request import Request

@@ -29,9 +29,16 @@ from suyton.adapters.persistence.queries.visibility import EVERYTHING
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.authority import Actor
 from suyton.domain.bulk_acts import BulkAct
-from suyton.domain.decision import signing as signing_batch
 from suyton.domain.decision.procedure import PROCEDURE as DECISIONS
-from suyton.domain.decision.signing import BatchAct, SigningBatch
+from suyton.domain.decision.signing_batches import (
+    BatchAct,
+    SigningBatch,
+    create_signing_batch,
+    find_next_decision_in_batch,
+    mark_decision_done_in_batch,
+    mark_decision_failed_in_batch,
+    request_batch_stop,
+)
 from suyton.domain.errors import DomainError, TemporalUnavailable, Unsettled
 from suyton.domain.sitting.change_notices import invite_new_members
 from workflows.base.ids import build_update_id
@@ -185,7 +192,7 @@ class BatchSigner:
         # it.
         batch_id = uuid5(NAMESPACE_URL, build_update_id(account_id, key)).hex
         now = datetime.now(UTC)
-        batch = signing_batch.create_signing_batch(batch_id, account_id, act, decision_ids, now, publish=publish)
+        batch = create_signing_batch(batch_id, account_id, act, decision_ids, now, publish=publish)
         if await run_in_threadpool(self._batches.begin_batch, batch):
             self._running_tasks.start_task(self._run_batch(batch, secret, expected_revisions or {}))
         return await run_in_threadpool(self._batches.get_batch, batch.id)
@@ -200,8 +207,8 @@ class BatchSigner:
         try:
             while not self._closing:
                 if await run_in_threadpool(self._batches.record_heartbeat, batch.id, datetime.now(UTC)):
-                    batch = signing_batch.request_batch_stop(batch)
-                decision_id = signing_batch.find_next_decision_in_batch(batch)
+                    batch = request_batch_stop(batch)
+                decision_id = find_next_decision_in_batch(batch)
                 if decision_id is None:
                     break
                 act = partial(self._sign_or_issue, batch, decision_id, secret, expected_revisions.get(decision_id))
@@ -216,9 +223,9 @@ class BatchSigner:
     async def _record_result(self, batch: SigningBatch, decision_id: str, error: DomainError | None) -> SigningBatch:
         if error:
             refusal = await run_in_threadpool(self._redact_refusal, batch, decision_id, error)
-            batch = signing_batch.mark_decision_failed_in_batch(batch, decision_id, refusal, datetime.now(UTC))
+            batch = mark_decision_failed_in_batch(batch, decision_id, refusal, datetime.now(UTC))
         else:
-            batch = signing_batch.mark_decision_done_in_batch(batch, decision_id, datetime.now(UTC))
+            batch = mark_decision_done_in_batch(batch, decision_id, datetime.now(UTC))
 
         batch_item = next(batch_item for batch_item in batch.items if batch_item.decision_id == decision_id)
         await run_in_threadpool(self._batches.record_item_result, batch.id, batch_item, batch.beat_at)

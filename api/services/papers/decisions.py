@@ -14,7 +14,7 @@ from suyton.adapters.documents.rendering import Content
 from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.adapters.persistence.queries.visibility import Visibility
 from suyton.domain.calendar import to_local_date
-from suyton.domain.decision.changes import apply_later_decisions
+from suyton.domain.decision.corrections import apply_later_decisions
 from suyton.domain.decision.grant_references import sync_change_with_grant
 from suyton.domain.decision.issuing import (
     check_may_print_certificates,

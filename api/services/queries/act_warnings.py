@@ -16,7 +16,7 @@ from api.services.queries.warnings import WarningShown
 from api.services.returning_nominees import MoveWarnings
 from api.services.texts.briefing_text import format_unusual_fact
 from suyton.domain.audit import OPEN_DOSSIERS_FACT, Receipt
-from suyton.domain.sitting.shared_quotas import get_meeting_day, list_shared_quotas
+from suyton.domain.sitting.same_day_quotas import get_meeting_day, list_shared_quotas
 from suyton.wording import Language, Wording
 
 

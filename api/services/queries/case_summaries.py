@@ -17,7 +17,7 @@ from suyton.adapters.persistence.history.verification import COUNTED_TAG
 from suyton.adapters.persistence.queries.visibility import Visibility
 from suyton.domain.audit import Entry
 from suyton.domain.consistency.nominations import find_decision_date
-from suyton.domain.decision.changes import correct_recipient
+from suyton.domain.decision.corrections import correct_recipient
 from suyton.domain.decision.procedure import SIGNED_STAGES, DecisionStage
 from suyton.domain.decision.review import DraftReview
 from suyton.domain.decision.state import Decision, DecisionKind, Recipient

@@ -8,7 +8,7 @@ from datetime import date, datetime
 from suyton.domain.calendar import to_local_date
 from suyton.domain.consistency import remedies
 from suyton.domain.consistency.nominations import find_decision_date
-from suyton.domain.decision.changes import apply_later_decisions
+from suyton.domain.decision.corrections import apply_later_decisions
 from suyton.domain.decision.issuing import find_base_wage, get_decision_date
 from suyton.domain.decision.outgoing_signals import list_acts_on_renumbering
 from suyton.domain.decision.printed_drafts import (

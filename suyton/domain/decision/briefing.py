@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from enum import StrEnum
 
 from suyton.domain.audit import Entry
-from suyton.domain.decision.changes import prints_same_words_twice
+from suyton.domain.decision.corrections import prints_same_words_twice
 from suyton.domain.decision.state import Recipient
 from suyton.domain.invariants import Violation
 from suyton.domain.nomination.incidents import AgencyAnswer, SpellingCorrection

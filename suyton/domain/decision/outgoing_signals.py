@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
-from suyton.domain.decision.changes import correct_recipient
+from suyton.domain.decision.corrections import correct_recipient
 from suyton.domain.decision.issuing import get_decision_date
 from suyton.domain.decision.procedure import DecisionAct, DecisionStage
 from suyton.domain.decision.state import Decision, DecisionKind, Recipient

@@ -4,11 +4,11 @@ from dataclasses import replace
 
 from suyton.domain.audit import Entry
 from suyton.domain.ballot.ballot import Candidate
-from suyton.domain.decision.changes import apply_corrected_details, correct_recipient
+from suyton.domain.decision.corrections import apply_corrected_details, correct_recipient
 from suyton.domain.decision.drafting import build_recipients
 from suyton.domain.decision.grant_references import check_change_matches_grant, sync_change_with_grant
 from suyton.domain.decision.procedure import DecisionStage
-from suyton.domain.decision.signing import hash_decision_content
+from suyton.domain.decision.stale_reads import hash_decision_content
 from suyton.domain.decision.state import CorrectedDetails, Recipient
 from suyton.domain.decision.unusual_facts import list_earlier_acts
 from suyton.domain.nomination.nominee_details import Particulars

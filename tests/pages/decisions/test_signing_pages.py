@@ -12,7 +12,7 @@ import pytest
 
 from api.pages.base import context
 from api.pages.decisions import signing
-from suyton.domain.decision.signing import BatchAct, create_signing_batch
+from suyton.domain.decision.signing_batches import BatchAct, create_signing_batch
 from suyton.domain.task import Task
 from tests.pages.page_reading import open_page, read_page, submit_form
 from tests.pages.signing_in import open_as, sign_in

@@ -11,7 +11,7 @@ from suyton.adapters.persistence.tables.signing import (
     ReadDraftRow,
 )
 from suyton.adapters.persistence.transactions import Queries
-from suyton.domain.decision.signing import OpenedPaper, hash_decision_content
+from suyton.domain.decision.stale_reads import OpenedPaper, hash_decision_content
 from suyton.domain.decision.state import Decision
 
 

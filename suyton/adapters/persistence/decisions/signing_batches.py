@@ -18,7 +18,7 @@ from suyton.adapters.persistence.tables.signing import (
 )
 from suyton.adapters.persistence.transactions import Queries
 from suyton.domain import errors
-from suyton.domain.decision.signing import BatchItem, SigningBatch
+from suyton.domain.decision.signing_batches import BatchItem, SigningBatch
 
 
 class SigningBatches(Queries):

@@ -29,7 +29,7 @@ from suyton.adapters.persistence.tables.cases import (
 from suyton.adapters.persistence.tables.rules import RulebookRow
 from suyton.domain.consistency import decisions
 from suyton.domain.consistency.decisions import DuplicateNumberFinder, LoggedAct
-from suyton.domain.decision.changes import apply_later_decisions
+from suyton.domain.decision.corrections import apply_later_decisions
 from suyton.domain.decision.issuing import get_decision_date
 from suyton.domain.decision.procedure import SIGNED_STAGES, DecisionStage
 from suyton.domain.decision.signing_day import find_earliest_signing_day

@@ -12,7 +12,7 @@ from suyton.adapters.persistence.organisation.rulebooks import find_archived_rul
 from suyton.adapters.persistence.records.record_links import map_person_ids, split_for_queries
 from suyton.adapters.persistence.tables.cases import DecisionPrintRow, DecisionRow, NominationRow
 from suyton.domain.calendar import start_of_day
-from suyton.domain.decision.changes import apply_later_decisions
+from suyton.domain.decision.corrections import apply_later_decisions
 from suyton.domain.decision.issuing import get_decision_date
 from suyton.domain.decision.procedure import SIGNED_STAGES, DecisionStage
 from suyton.domain.decision.state import Decision, DecisionKind, Recipient

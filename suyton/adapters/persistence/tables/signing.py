@@ -7,7 +7,7 @@ from sqlalchemy.orm import Mapped, mapped_column
 
 from suyton.adapters.persistence.tables.base import Base, EnumText, Json
 from suyton.domain.decision.certificate_revocation import FetchFailure, SourceKind
-from suyton.domain.decision.signing import BatchAct, ItemStanding
+from suyton.domain.decision.signing_batches import BatchAct, ItemStanding
 
 
 class CertificateRow(Base):

@@ -17,7 +17,7 @@ from suyton.adapters.documents.signing.keys import KeyRing
 from suyton.adapters.documents.signing.number_fields import FILLABLE_FIELDS, SIGNATURE_FIELD_LOCKS, NumberFields
 from suyton.adapters.documents.signing.signer import PadesSigner
 from suyton.adapters.documents.signing.trust_store import TrustFolder
-from suyton.domain.decision.signing import SignatureFacts
+from suyton.domain.decision.signature_checks import SignatureFacts
 from suyton.domain.documents import DocumentKind
 from suyton.domain.errors import DomainError
 from suyton.ports.documents import SEAL, SIGNATURE, SignatureSpec

@@ -9,7 +9,7 @@ import pytest
 from suyton.adapters.persistence.cases import repository as case_repository
 from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI
-from suyton.domain.decision.changes import apply_later_decisions
+from suyton.domain.decision.corrections import apply_later_decisions
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.requests import Number, with_first_golden_number
 from suyton.domain.decision.state import GOLDEN_BOOK_SERIES

@@ -4,17 +4,14 @@ from dataclasses import replace
 
 import pytest
 
-from suyton.domain.decision import signing as signing_batch
-from suyton.domain.decision.signing import BatchAct, BatchItem, ItemStanding, SigningBatch
+from suyton.domain.decision.signing_batches import BatchAct, BatchItem, ItemStanding, SigningBatch, create_signing_batch
 from suyton.domain.errors import IdempotencyKeyReused, Unknown
 from tests.adapters.persistence.racing import run_concurrently
 from tests.adapters.persistence.samples import NOW, add_to_now
 
 
 def make_batch(sending: str = "chu-tich:k", *ids: str, hours: float = 0) -> SigningBatch:
-    return signing_batch.create_signing_batch(
-        sending, "chu-tich", BatchAct.SIGN, ids or ("d-2", "d-1"), add_to_now(hours=hours)
-    )
+    return create_signing_batch(sending, "chu-tich", BatchAct.SIGN, ids or ("d-2", "d-1"), add_to_now(hours=hours))
 
 
 REFUSED = BatchItem("d-2", ItemStanding.FAILED, "no_live_assignment", {"signer": "Lê Thị Hạnh"})

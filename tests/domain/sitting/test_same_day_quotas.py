@@ -6,7 +6,7 @@ import pytest
 
 from suyton.domain.ballot.ballot import LineResult, Tally, TallyLine
 from suyton.domain.sitting.procedure import SittingStage
-from suyton.domain.sitting.shared_quotas import SharedQuota, list_shared_quotas
+from suyton.domain.sitting.same_day_quotas import SharedQuota, list_shared_quotas
 from tests.domain import cases
 from tests.domain.cases import FLAG, MERIT
 

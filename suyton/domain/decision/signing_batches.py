@@ -1,4 +1,4 @@
-"""Batch signing of decisions, and the results of verifying a signed file.
+"""Batches in which one account signs or issues many decisions.
 
 Each decision of a batch succeeds or fails on its own, and a failed one stays listed with its
 refusal. The PIN or passphrase is not stored: the process that runs the batch holds it in memory. If
@@ -11,11 +11,10 @@ from datetime import datetime, timedelta
 from enum import StrEnum
 
 from suyton.domain import errors
-from suyton.domain.decision.state import NO_CORRECTIONS, Decision
-from suyton.domain.hashing import hash_text
 
 BATCH_HEARTBEAT_TIMEOUT = timedelta(seconds=60)
 """A running batch without a heartbeat for longer than this counts as interrupted."""
+
 
 BATCH_FATAL_ERRORS = (
     errors.WrongSecret,
@@ -165,110 +164,3 @@ def _replace_batch_item(batch: SigningBatch, updated_item: BatchItem, at: dateti
         updated_item if old_item.decision_id == updated_item.decision_id else old_item for old_item in batch.items
     )
     return replace(batch, items=items, beat_at=at)
-
-
-@dataclass(frozen=True)
-class SignatureFacts:
-    """One signature in a PDF."""
-
-    field: str
-    """``Signature`` for the person, ``Seal`` for the office. Other tools may use any name."""
-    subject: str
-    """The distinguished name of the certificate's owner."""
-    fingerprint: str
-    intact: bool
-    """Whether the signed bytes are unchanged (the digest matches)."""
-    valid: bool
-    """Whether the signature verifies against the certificate and uses a secure digest algorithm."""
-    trusted: bool
-    """Whether the certificate chains to a trusted root, and was valid and not revoked."""
-    covers_file: bool
-    """Whether only allowed changes follow it: the number, later signatures and time stamps."""
-    signed_at: datetime | None
-    """The signer's local time or, if ``time_attested``, that of a time-stamp authority."""
-    time_attested: bool
-    level: str
-    """``B-B``, ``B-T``, ``B-LT`` or ``B-LTA`` (ETSI EN 319 142-1)."""
-    fault: str = ""
-    """The error code of the first failed check, such as ``certificate_revoked``."""
-    sha256: str = ""
-    """SHA-256 hash of the file up to this signature, as the audit log records it."""
-
-
-@dataclass(frozen=True)
-class Examination:
-    """The result of verifying a PDF's digital signatures; ``readable`` is False if it is not a PDF."""
-
-    sha256: str
-    readable: bool
-    signatures: tuple[SignatureFacts, ...] = ()
-    whole: bool = False
-    """Whether the last signature covers every byte of the file."""
-    proof: str = ""
-    """The transparency log proof embedded in the file, not yet verified."""
-
-    def check_signatures(self) -> None:
-        for signature in self.signatures:
-            if signature.fault:
-                raise errors.EarlierSignatureInvalid(subject=signature.subject, cause=signature.fault)
-
-
-@dataclass(frozen=True)
-class OpenedPaper:
-    """A record that a person has read the paper of a decision that awaits them."""
-
-    words: str
-    """The content hash of what was read. If the content changes, the paper is unread again."""
-    is_left: bool = False
-    """Whether the reader has put the decision aside, so that it is not signed with the others."""
-    sha256: str = ""
-    """SHA-256 hash of the file that was read."""
-
-    def is_of(self, prepared_decision: Decision) -> bool:
-        """Return whether this is a reading of the prepared file, or of all its words and prizes."""
-        is_same_file = prepared_decision.paper is not None and prepared_decision.paper.sha256 == self.sha256
-        return is_same_file or self.words == hash_decision_content(prepared_decision)
-
-    def check_same_file_as_read(self, prepared_decision: Decision) -> None:
-        """Raise ChangedSinceReading unless the file to be signed is exactly the file that the signer read.
-
-        Since the reading, a unit may have been renamed, the base wage raised or a template changed.
-        """
-        if self.sha256 and prepared_decision.paper and self.sha256 != prepared_decision.paper.sha256:
-            raise errors.ChangedSinceReading(title=prepared_decision.title)
-
-
-def hash_decision_content(decision: Decision) -> str:
-    """Return the SHA-256 hash of a decision's content: names, citations, prizes and terms.
-
-    The corrected details are appended only if there are any, so that the stored hashes of other decisions stay valid.
-    """
-    recipient_values = [
-        (
-            recipient.nomination_id,
-            str(recipient.line),
-            recipient.corrected_name,
-            recipient.merit,
-            recipient.prize_vnd,
-        )
-        for recipient in decision.current_recipients
-    ]
-    terms = decision.effective_on, decision.proposal, decision.copies_to, decision.explanation
-    corrections = [
-        recipient.corrected for recipient in decision.current_recipients if recipient.corrected != NO_CORRECTIONS
-    ]
-    workplaces = [correction.workplace for correction in corrections if correction.changes_workplace]
-    printed_details = [correction.printed_details for correction in corrections if correction.changes_printed_details]
-    content = repr(
-        (
-            decision.kind.value,
-            decision.award_id,
-            decision.title,
-            recipient_values,
-            terms,
-            *corrections,
-            *workplaces,
-            *printed_details,
-        )
-    )
-    return hash_text(content)
