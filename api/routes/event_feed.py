@@ -90,7 +90,7 @@ class EventFeed:
     def _read_events_after(self, after: int, limit: int) -> Heard:
         order = self.container.database.audit_order
         batch = order.list_visible_entries_after(after, self.filters, limit)
-        return Heard(order.build_events(batch.lines, self.container.settings.public_url), batch.reached)
+        return Heard(order.build_events(batch.entries, self.container.settings.public_url), batch.end_position)
 
     async def wait_for_events(self, after: int, limit: int, seconds: float) -> Heard:
         until = asyncio.get_running_loop().time() + seconds

@@ -76,7 +76,7 @@ def _load_rows_urgent_first(
     ctx: PageContext, filters: NominationFilter, order: SortOrder, cursor: str, limit: int
 ) -> Page[CaseIndexRow]:
     """Unless a sort order or kind is given, put open nominations for exceptional achievement first."""
-    page = ctx.container.case_queries.list_nomination_rows(filters, order.by, cursor, limit, turned=order.turned)
+    page = ctx.container.case_queries.list_nomination_rows(filters, order.by, cursor, limit, reverse=order.turned)
     if ctx.query_params.get("order") or filters.kind:
         return page
     is_only_page = not (cursor or page.next_cursor)

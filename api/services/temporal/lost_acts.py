@@ -105,7 +105,9 @@ class LossDetector:
             await run_in_threadpool(self._lost_acts.record, acts_in_temporal)
 
             author_id = get_account_id_of_act(receipt.key)
-            own_act = replace(acts_in_temporal, receipts=(receipt,), authors={receipt.key: author_id}, decision=None)
+            own_act = replace(
+                acts_in_temporal, receipts=(receipt,), account_ids_by_key={receipt.key: author_id}, decision=None
+            )
             await run_in_threadpool(self._lost_acts.record, own_act)
         return lost_receipts
 
@@ -199,7 +201,11 @@ class LossDetector:
         if may_be_truncated:
             title = decision.title if decision else f"{title}…"
         return ConfirmedActs(
-            chain=chain, title=title, receipts=tuple(receipts.values()), authors=author_ids_by_key, decision=decision
+            chain=chain,
+            title=title,
+            receipts=tuple(receipts.values()),
+            account_ids_by_key=author_ids_by_key,
+            decision=decision,
         )
 
     async def _read_run_summary(self, events: list[HistoryEvent]) -> str:

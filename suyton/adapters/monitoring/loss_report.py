@@ -37,7 +37,7 @@ def _format_lost_acts(language: Language, loss: Loss) -> Iterator[str]:
     if acts_by_people:
         yield _format(language, "by_people")
     for act in acts_by_people:
-        name = loss.names.get(act.account_id)
+        name = loss.names_by_account_id.get(act.account_id)
         yield _format_act(language, "act", act, author=f"{name} ({act.account_id})" if name else act.account_id)
 
     automatic_acts = [act for act in loss.acts_on_cases if not act.needs_author]
@@ -53,7 +53,7 @@ def _format_act(language: Language, key: str, act: LostAct, **facts: str) -> str
 
 def format_open_ballots(language: Language, ballots: Iterable[UncountedBallot]) -> Iterator[str]:
     for ballot in ballots:
-        if voters := ", ".join(f"{name} ({account_id})" for account_id, name in ballot.awaited.items()):
+        if voters := ", ".join(f"{name} ({account_id})" for account_id, name in ballot.awaited_names_by_id.items()):
             yield _format(language, "ballot", ballot=ballot.id, voters=voters)
 
 

@@ -21,9 +21,9 @@ RowT = TypeVar("RowT", bound=Base)
 
 
 @cache
-def _list_mapped_field_names(kind: type[Any], row_kind: type[Base]) -> tuple[str, ...]:
-    columns = {column.key for column in inspect(row_kind).column_attrs}
-    return tuple(field.name for field in fields(kind) if field.name in columns)
+def _list_mapped_field_names(dataclass_type: type[Any], row_type: type[Base]) -> tuple[str, ...]:
+    columns = {column.key for column in inspect(row_type).column_attrs}
+    return tuple(field.name for field in fields(dataclass_type) if field.name in columns)
 
 
 def dataclass_to_columns(instance: Any, row_type: type[Base]) -> dict[str, Any]:

@@ -125,7 +125,7 @@ class HttpWebhookSender:
             return SendResult.SOME if due_retries else SendResult.NOTHING
 
         new_events, blocked_chains = await run_in_threadpool(self._find_new_events, receiver)
-        for entry in new_events.lines:
+        for entry in new_events.entries:
             if entry.chain in blocked_chains:
                 now = datetime.now(UTC)
                 await run_in_threadpool(self._subscriptions.queue_behind_failed_event, subscription_id, entry, now)
@@ -137,10 +137,10 @@ class HttpWebhookSender:
             if not answer.is_accepted:
                 blocked_chains.add(entry.chain)
 
-        await run_in_threadpool(self._subscriptions.advance_log_position, subscription_id, new_events.reached)
+        await run_in_threadpool(self._subscriptions.advance_log_position, subscription_id, new_events.end_position)
         if has_delivered:
             return await self._retry_early(receiver)
-        return SendResult.SOME if due_retries or new_events.lines else SendResult.NOTHING
+        return SendResult.SOME if due_retries or new_events.entries else SendResult.NOTHING
 
     async def _retry_early(self, receiver: Receiver) -> SendResult:
         """Send what a receiver missed while it was unavailable. Stop at a failure, so as not to flood it."""

@@ -94,9 +94,9 @@ class People(Queries):
         request = request.with_input_hash()
         with self._transactions.open_write_session() as session:
             departure_before_lock = _find_planned_departure(session, request, case, at)
-            follow_ups_by_account_id = dict(_list_follow_up_requests(request, case, departure_before_lock, at))
+            follow_up_requests_by_account_id = dict(_list_follow_up_requests(request, case, departure_before_lock, at))
             # Lock the chains in sorted order, to avoid deadlocks.
-            for chain in sorted(map(account_chain_id, {case.id, *follow_ups_by_account_id})):
+            for chain in sorted(map(account_chain_id, {case.id, *follow_up_requests_by_account_id})):
                 lock_audit_chain(session, chain)
 
             (tag,) = request.possible_audit_tags
@@ -104,145 +104,152 @@ class People(Queries):
                 return receipt
 
             # The departure is read again, since another act may have changed it before the chains were locked.
-            departure = _find_planned_departure(session, request, case, at)
-            receipt = _apply_request_to_account(session, case, request, key, at, rulebook, departure)
+            planned_departure = _find_planned_departure(session, request, case, at)
+            receipt = _apply_request_to_account(session, case, request, key, at, rulebook, planned_departure)
 
-            for number, (account_id, follow_up) in enumerate(_list_follow_up_requests(request, case, departure, at)):
+            for follow_up_index, (account_id, follow_up_request) in enumerate(
+                _list_follow_up_requests(request, case, planned_departure, at)
+            ):
                 other_person = _load_person(session, require_account(session, account_id))
                 if other_person.province_id != case.province_id:
                     raise Unknown(noun="account", id=account_id)
-                if isinstance(follow_up, Appoint) and follow_up.is_already_held_by(other_person, at):
+                if isinstance(follow_up_request, Appoint) and follow_up_request.is_already_held_by(other_person, at):
                     continue  # a successor who has the office needs no new appointment
                 # One account may get several entries, and a key is unique within its chain.
-                follow_up_key = f"{key}:{number}" if number else key
+                follow_up_key = f"{key}:{follow_up_index}" if follow_up_index else key
                 _apply_request_to_account(
-                    session, other_person, follow_up.with_input_hash(), follow_up_key, at, rulebook
+                    session, other_person, follow_up_request.with_input_hash(), follow_up_key, at, rulebook
                 )
             return receipt
 
 
 def _list_follow_up_requests(
-    request: OnPerson, case: Person, leaving: PlannedLeaving | None, at: datetime
+    request: OnPerson, person: Person, planned_departure: PlannedLeaving | None, at: datetime
 ) -> Iterator[tuple[str, OnPerson]]:
-    if leaving and isinstance(request, DismissPerson | ReadmitPerson):
-        return leaving.list_successor_requests(request, case, at)
-    return request.list_follow_up_requests(case, at)
+    if planned_departure and isinstance(request, DismissPerson | ReadmitPerson):
+        return planned_departure.list_successor_requests(request, person, at)
+    return request.list_follow_up_requests(person, at)
 
 
-def _find_planned_departure(session: Session, request: OnPerson, case: Person, at: datetime) -> PlannedLeaving | None:
+def _find_planned_departure(session: Session, request: OnPerson, person: Person, at: datetime) -> PlannedLeaving | None:
     """Find the planned departure that this request moves or cancels."""
     if not isinstance(request, DismissPerson | ReadmitPerson):
         return None
-    closes_at = session.scalar(select(AccountRow.closes_at).filter_by(id=case.id))
+    closes_at = session.scalar(select(AccountRow.closes_at).filter_by(id=person.id))
     if closes_at is None or closes_at <= at:
         return None
 
-    entries = [sealed_entry.entry for sealed_entry in read_chain_entries(session, case.chain)]
-    dismissal = [entry for entry in entries if entry.tag == DISMISSED_TAG][-1]
+    entries = [sealed_entry.entry for sealed_entry in read_chain_entries(session, person.chain)]
+    dismissal_entry = [entry for entry in entries if entry.tag == DISMISSED_TAG][-1]
     # The dismissal also appointed the successors, in audit entries whose idempotency keys begin with its own.
     successions_query = select(EntryRow.chain, EntryRow.facts).where(
         EntryRow.tag == APPOINTED_TAG,
-        EntryRow.at == dismissal.at,
-        EntryRow.key.startswith(dismissal.key, autoescape=True),
+        EntryRow.at == dismissal_entry.at,
+        EntryRow.key.startswith(dismissal_entry.key, autoescape=True),
     )
-    successions = {(chain, facts["office"]) for chain, facts in session.execute(successions_query)}
+    chain_role_pairs = {(chain, details["office"]) for chain, details in session.execute(successions_query)}
 
     is_not_substitute = AppointmentRow.in_place_of == ""
     later_appointments_query = select(AppointmentRow).where(
-        AppointmentRow.account_id != case.id, is_not_substitute, AppointmentRow.valid_from >= closes_at
+        AppointmentRow.account_id != person.id, is_not_substitute, AppointmentRow.valid_from >= closes_at
     )
     successors = []
-    offices_given_to_others = set()
+    roles_given_to_others = set()
     for row in session.scalars(later_appointments_query.order_by(AppointmentRow.role, AppointmentRow.scope_id)):
-        office = Office(row.role, row.scope_id)
-        if row.valid_from == closes_at and (account_chain_id(row.account_id), str(office)) in successions:
-            successors.append(Successor(str(office), row.account_id))
+        role_at_scope = Office(row.role, row.scope_id)
+        if row.valid_from == closes_at and (account_chain_id(row.account_id), str(role_at_scope)) in chain_role_pairs:
+            successors.append(Successor(str(role_at_scope), row.account_id))
         elif row.role in SINGLE_HOLDER_ROLES:
             # The person does not get this office back, even if the departure is cancelled.
-            offices_given_to_others.add(office)
-    return PlannedLeaving(closes_at, entries, tuple(successors), frozenset(offices_given_to_others))
+            roles_given_to_others.add(role_at_scope)
+    return PlannedLeaving(closes_at, entries, tuple(successors), frozenset(roles_given_to_others))
 
 
 def _apply_request_to_account(
     session: Session,
-    case: Person,
+    person: Person,
     request: OnPerson,
     key: str,
     at: datetime,
     rulebook: Rulebook,
-    departure: PlannedLeaving | None = None,
+    planned_departure: PlannedLeaving | None = None,
 ) -> Receipt:
     """Validate one request, store the changed account and its notices, and append the audit entry."""
     act = request.to_act(key, at)
     (tag,) = request.possible_audit_tags
-    head = lock_audit_chain(session, case.chain)
-    if receipt := find_receipt_by_key(session, case.chain, tag, act):
+    head = lock_audit_chain(session, person.chain)
+    if receipt := find_receipt_by_key(session, person.chain, tag, act):
         return receipt
 
-    row = session.get(AccountRow, case.id)
+    account_row = session.get(AccountRow, person.id)
     if isinstance(request, AdmitPerson):
-        request.require_permission(case, at)  # first, so that an unauthorised user learns no logins
-        if row is not None:
-            raise LoginTaken(login=case.login)
+        request.require_permission(person, at)  # first, so that an unauthorised user learns no logins
+        if account_row is not None:
+            raise LoginTaken(login=person.login)
     else:
-        case = _load_person(session, require_found(row, "account", case.id))
+        person = _load_person(session, require_found(account_row, "account", person.id))
 
-    step = request.validate_and_apply(departure.restore_role_end_dates(case) if departure else case, act, rulebook)
+    step = request.validate_and_apply(
+        planned_departure.restore_role_end_dates(person) if planned_departure else person, act, rulebook
+    )
     request.check_expected_revision(head.length)
     if isinstance(request, AdmitPerson | Appoint):
-        _check_office_exists(session, case.province_id, request.office)
+        _check_office_exists(session, person.province_id, request.office)
 
-    for notice in build_duty_cut_notices(step.entry, case, step.state):
+    for notice in build_duty_cut_notices(step.entry, person, step.state):
         insert_notice(session, notice)
     if isinstance(request, EnterAbsence):
-        substitute = _require_eligible_substitute(session, case, request, at)
-        for notice in build_absence_notices(step.entry, case, substitute):
+        substitute = _require_eligible_substitute(session, person, request, at)
+        for notice in build_absence_notices(step.entry, person, substitute):
             insert_notice(session, notice)
 
     _store_account_and_appointments(
-        session, step.state, ends_access=request.invalidates_password(case, step.state), at=at
+        session, step.state, ends_access=request.invalidates_password(person, step.state), at=at
     )
     return append_audit_entry(session, head, step.entry, NO_FILTER_KEYS)
 
 
-def _store_account_and_appointments(session: Session, after: Person, *, ends_access: bool, at: datetime) -> None:
-    row = session.get(AccountRow, after.id)
-    if row is None:
-        row = AccountRow(id=after.id, login=after.login, password_hash=make_password_placeholder(at))
-        session.add(row)
-    row.name = after.name
-    row.closes_at = after.closes_at
-    has_planned_departure = after.closes_at is not None
-    row.active = after.stage is PersonStage.AT_WORK or has_planned_departure
+def _store_account_and_appointments(session: Session, person: Person, *, ends_access: bool, at: datetime) -> None:
+    """Store the account, and replace its appointments (``offices``) and those of its substitutes (``stand_ins``)."""
+    account_row = session.get(AccountRow, person.id)
+    if account_row is None:
+        account_row = AccountRow(id=person.id, login=person.login, password_hash=make_password_placeholder(at))
+        session.add(account_row)
+    account_row.name = person.name
+    account_row.closes_at = person.closes_at
+    has_planned_departure = person.closes_at is not None
+    account_row.active = person.stage is PersonStage.AT_WORK or has_planned_departure
 
     if ends_access:
-        row.password_hash = make_password_placeholder(at)
+        account_row.password_hash = make_password_placeholder(at)
         for credential_table in (SessionRow, TokenRow, PasskeyRow):
-            session.execute(delete(credential_table).where(credential_table.account_id == after.id))
+            session.execute(delete(credential_table).where(credential_table.account_id == person.id))
     session.flush()
 
-    session.execute(delete(AppointmentRow).where(AppointmentRow.account_id == after.id))
-    session.execute(delete(AppointmentRow).where(AppointmentRow.in_place_of == after.id))
-    session.add_all(to_row(appointment, AppointmentRow, account_id=after.id) for appointment in after.offices)
-    for stand_in in after.stand_ins:
-        columns = {"account_id": stand_in.account_id, **dataclass_to_columns(stand_in.held, AppointmentRow)}
+    session.execute(delete(AppointmentRow).where(AppointmentRow.account_id == person.id))
+    session.execute(delete(AppointmentRow).where(AppointmentRow.in_place_of == person.id))
+    session.add_all(to_row(appointment, AppointmentRow, account_id=person.id) for appointment in person.offices)
+    for substitute in person.stand_ins:
+        columns = {"account_id": substitute.account_id, **dataclass_to_columns(substitute.held, AppointmentRow)}
         # A substitute who already holds this office from the same time keeps their own row.
         insert_if_absent(session, AppointmentRow, **columns)
 
 
-def _check_office_exists(session: Session, province_id: str, office: str) -> None:
+def _check_office_exists(session: Session, province_id: str, role_at_scope: str) -> None:
     provinces = read_provinces(session)
     unit_ids = list_province_unit_ids(session, provinces, province_id)
-    if office not in {
-        str(assignable_office) for assignable_office in list_assignable_offices(provinces[province_id], unit_ids)
+    if role_at_scope not in {
+        str(assignable_role) for assignable_role in list_assignable_offices(provinces[province_id], unit_ids)
     }:
-        raise OfficeUnknown(office=office)
+        raise OfficeUnknown(office=role_at_scope)
 
 
-def _require_eligible_substitute(session: Session, absent: Person, request: EnterAbsence, at: datetime) -> Person:
+def _require_eligible_substitute(
+    session: Session, absent_person: Person, request: EnterAbsence, at: datetime
+) -> Person:
     row = session.get(AccountRow, request.substitute)
     substitute = _load_person(session, row) if row else None
-    if substitute is None or not substitute.may_stand_in_for(absent, at):
+    if substitute is None or not substitute.may_stand_in_for(absent_person, at):
         raise SubstituteUnfit()
     if substitute.is_absent_during(*request.compute_period(at)):
         raise SubstituteAway(name=substitute.name)
@@ -256,67 +263,73 @@ def _load_person(session: Session, row: AccountRow) -> Person:
 
 def _load_people(session: Session, rows: Iterable[AccountRow]) -> list[Person]:
     """Load people with their appointments and substitutes, in a fixed number of queries."""
-    accounts = list(rows)
-    account_ids = [row.id for row in accounts]
+    account_rows = list(rows)
+    account_ids = [row.id for row in account_rows]
 
-    appointments: dict[str, list[Appointment]] = {account_id: [] for account_id in account_ids}
+    appointments_by_account_id: dict[str, list[Appointment]] = {account_id: [] for account_id in account_ids}
     appointment_rows = session.scalars(
         select(AppointmentRow)
         .where(AppointmentRow.account_id.in_(account_ids))
         .order_by(AppointmentRow.valid_from, AppointmentRow.role, AppointmentRow.scope_id)
     )
     for row in appointment_rows:
-        appointments[row.account_id].append(from_row(row, Appointment))
+        appointments_by_account_id[row.account_id].append(from_row(row, Appointment))
 
-    stand_ins: dict[str, list[Substitute]] = {account_id: [] for account_id in account_ids}
+    substitutes_by_absent_id: dict[str, list[Substitute]] = {account_id: [] for account_id in account_ids}
     for row in session.scalars(select(AppointmentRow).where(AppointmentRow.in_place_of.in_(account_ids))):
         substitute = Substitute(row.account_id, from_row(row, Appointment))
-        stand_ins[row.in_place_of].append(substitute)
+        substitutes_by_absent_id[row.in_place_of].append(substitute)
 
-    provinces = read_provinces(session)
-    province_by_scope = _map_scopes_to_provinces(session)
+    provinces_by_id = read_provinces(session)
+    province_ids_by_scope = _map_scopes_to_provinces(session)
     chain_lengths_query = select(ChainRow.chain, ChainRow.length).where(
         ChainRow.chain.in_([account_chain_id(account_id) for account_id in account_ids])
     )
-    chain_lengths = dict(session.execute(chain_lengths_query).all())
+    lengths_by_chain = dict(session.execute(chain_lengths_query).all())
     now = datetime.now(UTC)
     return [
         Person(
             id=row.id,
             login=row.login,
             name=row.name,
-            province_id=_find_account_province_id(provinces, province_by_scope, appointments[row.id]),
+            province_id=_find_account_province_id(
+                provinces_by_id, province_ids_by_scope, appointments_by_account_id[row.id]
+            ),
             stage=PersonStage.AT_WORK if row.is_active_at(now) else PersonStage.GONE,
-            stage_since=appointments[row.id][0].valid_from
-            if appointments[row.id]
+            stage_since=appointments_by_account_id[row.id][0].valid_from
+            if appointments_by_account_id[row.id]
             else datetime.min.replace(tzinfo=UTC),
-            offices=tuple(appointments[row.id]),
-            stand_ins=tuple(stand_ins[row.id]),
+            offices=tuple(appointments_by_account_id[row.id]),
+            stand_ins=tuple(substitutes_by_absent_id[row.id]),
             has_password=not row.password_hash.startswith(UNUSABLE_HASH_PREFIX),
             closes_at=row.closes_at,
-            revision=chain_lengths.get(account_chain_id(row.id), 0),
+            revision=lengths_by_chain.get(account_chain_id(row.id), 0),
         )
-        for row in accounts
+        for row in account_rows
     ]
 
 
 def _map_scopes_to_provinces(session: Session) -> Mapping[str, str]:
-    units = dict(session.execute(select(UnitRow.id, UnitRow.province_id)).all())
-    blocs = dict(session.execute(select(BlocRow.id, BlocRow.province_id)).all())
-    central_scopes = {
+    province_ids_by_unit_id = dict(session.execute(select(UnitRow.id, UnitRow.province_id)).all())
+    province_ids_by_bloc_id = dict(session.execute(select(BlocRow.id, BlocRow.province_id)).all())
+    province_ids_by_central_scope = {
         scope_id: province.id
         for province in read_provinces(session).values()
         for scope_id in province.province_level_scope_ids
     }
-    return {**units, **blocs, **central_scopes}
+    return {**province_ids_by_unit_id, **province_ids_by_bloc_id, **province_ids_by_central_scope}
 
 
 def _find_account_province_id(
-    provinces: Mapping[str, Province], province_by_scope: Mapping[str, str], appointments: Iterable[Appointment]
+    provinces_by_id: Mapping[str, Province],
+    province_ids_by_scope: Mapping[str, str],
+    appointments: Iterable[Appointment],
 ) -> str:
     """Find the province that administers an account. Empty unless there is exactly one."""
     province_ids = {
-        resolve_current_province_id(provinces, province_by_scope.get(extract_bloc_id(appointment.scope_id), ""))
+        resolve_current_province_id(
+            provinces_by_id, province_ids_by_scope.get(extract_bloc_id(appointment.scope_id), "")
+        )
         for appointment in appointments
     }
     return province_ids.pop() if len(province_ids) == 1 else ""

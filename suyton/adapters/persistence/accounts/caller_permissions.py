@@ -56,17 +56,19 @@ class Identity:
 
 
 _PARTS = ((Account, AccountRow), (Appointment, AppointmentRow), (BlocYear, BlocYearRow), (Province, ProvinceRow))
-_COLUMNS = [column for kind, row in _PARTS for column in list_columns(kind, row)]
-_ENDS = [*accumulate((len(list_columns(kind, row)) for kind, row in _PARTS), initial=0)]
+_COLUMNS = [column for part_type, table in _PARTS for column in list_columns(part_type, table)]
+_PART_BOUNDARIES = [*accumulate((len(list_columns(part_type, table)) for part_type, table in _PARTS), initial=0)]
 _COLUMN_SLICES: dict[type, slice] = {
-    kind: slice(*ends) for (kind, _), ends in zip(_PARTS, pairwise(_ENDS), strict=True)
+    part_type: slice(*bounds) for (part_type, _), bounds in zip(_PARTS, pairwise(_PART_BOUNDARIES), strict=True)
 }
-_CREDENTIAL = slice(len(_COLUMNS), -3)
-"""The slice of a result row that holds the columns of its token or session."""
+_CREDENTIAL_COLUMNS = slice(len(_COLUMNS), -3)
+"""The slice of a result row that holds the columns of its token or session. Three flags follow them."""
 
 
 def _select_caller(
-    credential: type[TokenRow | SessionRow], columns: Sequence[Any], *validity_filters: ColumnElement[bool]
+    credential_table: type[TokenRow | SessionRow],
+    credential_columns: Sequence[Any],
+    *validity_filters: ColumnElement[bool],
 ) -> Select[*tuple[Any, ...]]:
     """Build the query for a token's or session's account, joined to its appointments, led blocs and all provinces."""
     scope_id = AppointmentRow.scope_id
@@ -74,7 +76,7 @@ def _select_caller(
     return (
         select(
             *_COLUMNS,
-            *columns,
+            *credential_columns,
             exists().where(PasskeyRow.account_id == AccountRow.id).label("has_key"),
             exists().where(LETTER_MAY_NAME_ACCOUNT).label("may_stand_in"),
             or_(
@@ -83,12 +85,12 @@ def _select_caller(
                 exists().where(UnitEndingRow.unit_id.in_((BlocYearRow.leader_unit_id, BlocYearRow.deputy_unit_id))),
             ).label("depends_on_units"),
         )
-        .select_from(credential)
-        .join(AccountRow, AccountRow.id == credential.account_id)
+        .select_from(credential_table)
+        .join(AccountRow, AccountRow.id == credential_table.account_id)
         .outerjoin(AppointmentRow, AppointmentRow.account_id == AccountRow.id)
         .outerjoin(BlocYearRow, and_(AppointmentRow.role == Role.UNIT_OFFICER, leads_bloc))
         .outerjoin(ProvinceRow, true())
-        .where(credential.secret_sha256 == bindparam("sum"), AccountRow.build_active_filter(bindparam("at")))
+        .where(credential_table.secret_sha256 == bindparam("sum"), AccountRow.build_active_filter(bindparam("at")))
         .where(*validity_filters)
         .order_by(*APPOINTMENT_ORDER, ProvinceRow.id)
     )
@@ -113,7 +115,7 @@ class Callers(Queries):
         rows = self._fetch_rows(_BY_TOKEN, sum=hash_secret(secret), at=at)
         if not rows:
             return None
-        return replace(self._build_identity(rows), token=TokenInfo(*rows[0][_CREDENTIAL]))
+        return replace(self._build_identity(rows), token=TokenInfo(*rows[0][_CREDENTIAL_COLUMNS]))
 
     def authenticate_by_session(
         self, secret: str, at: datetime, idle: timedelta = SESSION_IDLE_TIMEOUT
@@ -123,33 +125,34 @@ class Callers(Queries):
         if not rows:
             return None
         identity = self._build_identity(rows)
-        session = SignInSession(identity.account, *rows[0][_CREDENTIAL])
-        return replace(identity, session=replace(session, has_key=identity.has_key))
+        sign_in_session = SignInSession(identity.account, *rows[0][_CREDENTIAL_COLUMNS])
+        return replace(identity, session=replace(sign_in_session, has_key=identity.has_key))
 
     def _build_identity(self, rows: Rows) -> Identity:
+        """Build the caller from rows of `_select_caller`: one for each appointment, led bloc year and province."""
         (account,) = _extract_distinct_values(rows, Account)
         stored_appointments = _extract_distinct_values(rows, Appointment)
-        provinces = {province.id: province for province in _extract_distinct_values(rows, Province)}
+        provinces_by_id = {province.id: province for province in _extract_distinct_values(rows, Province)}
 
         if any(row.depends_on_units for row in rows):
             # Other units were merged into theirs or are under it, or a bloc's leader has ended. That takes more queries.
             with self._transactions.open_read_session() as session:
-                appointments = add_derived_appointments(session, stored_appointments, lambda: provinces)
+                appointments = add_derived_appointments(session, stored_appointments, lambda: provinces_by_id)
         else:
-            years_led = sorted(
+            led_bloc_years = sorted(
                 _extract_distinct_values(rows, BlocYear), key=lambda bloc_year: (bloc_year.bloc_id, bloc_year.year)
             )
             appointments = derive_appointments(
-                stored_appointments, lambda: provinces, UnitHistories, lambda _: years_led
+                stored_appointments, lambda: provinces_by_id, UnitHistories, lambda _: led_bloc_years
             )
 
         if rows[0].may_stand_in:
             with self._transactions.open_read_session() as session:
                 appointments += read_stand_in_roles(session, account.id)
-        return Identity(account, Actor(account.id, account.name, appointments), rows[0].has_key, provinces)
+        return Identity(account, Actor(account.id, account.name, appointments), rows[0].has_key, provinces_by_id)
 
 
-def _extract_distinct_values(rows: Rows, kind: type[PartT]) -> tuple[PartT, ...]:
-    """Build one instance of ``kind`` for each distinct value of its columns in the joined rows, in row order."""
-    distinct = dict.fromkeys(row[_COLUMN_SLICES[kind]] for row in rows)
-    return tuple(kind(*values) for values in distinct if values[0] is not None)
+def _extract_distinct_values(rows: Rows, dataclass_type: type[PartT]) -> tuple[PartT, ...]:
+    """Build one instance of ``dataclass_type`` for each distinct value of its columns in the joined rows, in row order."""
+    distinct_rows = dict.fromkeys(row[_COLUMN_SLICES[dataclass_type]] for row in rows)
+    return tuple(dataclass_type(*values) for values in distinct_rows if values[0] is not None)

@@ -35,16 +35,18 @@ LETTER_MAY_NAME_ACCOUNT: ColumnElement[bool] = and_(
 
 def read_stand_in_roles(session: Session, account_id: str) -> tuple[Appointment, ...]:
     """Return the roles that an account has from appointment letters, each for one sitting."""
-    letter_chains = select(EntryRow.chain).join(AccountRow, LETTER_MAY_NAME_ACCOUNT).where(AccountRow.id == account_id)
-    roles: list[Appointment] = []
-    for chain in sorted({*session.scalars(letter_chains)}):
+    sitting_chains_query = (
+        select(EntryRow.chain).join(AccountRow, LETTER_MAY_NAME_ACCOUNT).where(AccountRow.id == account_id)
+    )
+    appointments: list[Appointment] = []
+    for chain in sorted({*session.scalars(sitting_chains_query)}):
         sitting = _read_sitting(session, chain)
         for stand_in in sitting.stand_ins:
             if stand_in.account_id == account_id:
-                roles += derive_stand_in_roles(
+                appointments += derive_stand_in_roles(
                     sitting, _read_memberships(session, sitting.council_id, stand_in.member_id)
                 )
-    return tuple(roles)
+    return tuple(appointments)
 
 
 def _read_sitting(session: Session, chain: str) -> Sitting:
@@ -78,12 +80,12 @@ class EnteredAppointment(NamedTuple):
 
 
 def list_entered_appointments(session: Session, council_id: str, account_id: str) -> list[EnteredAppointment]:
-    office = str(Office(Role.COUNCIL_MEMBER, council_id))
+    role_at_scope = str(Office(Role.COUNCIL_MEMBER, council_id))
     entries = session.execute(select(EntryRow.at, EntryRow.facts).filter_by(chain=account_chain_id(account_id)))
     return [
-        EnteredAppointment(at, date.fromisoformat(facts["begins_on"]))
-        for at, facts in entries
-        if facts.get("office") == office and "begins_on" in facts
+        EnteredAppointment(entered_at, date.fromisoformat(details["begins_on"]))
+        for entered_at, details in entries
+        if details.get("office") == role_at_scope and "begins_on" in details
     ]
 
 
@@ -92,32 +94,41 @@ def _list_letters(session: Session) -> Iterator[tuple[str, datetime]]:
 
     Council members who stand in at the standing committee are left out.
     """
-    for chain, at, facts in session.execute(
-        select(EntryRow.chain, EntryRow.at, EntryRow.facts).where(_IS_LETTER)
-    ).all():
-        if STAND_IN_ACCOUNT_FACT in facts:
-            yield facts[STAND_IN_ACCOUNT_FACT], at
+    query = select(EntryRow.chain, EntryRow.at, EntryRow.facts).where(_IS_LETTER)
+    for chain, recorded_at, details in session.execute(query).all():
+        if STAND_IN_ACCOUNT_FACT in details:
+            yield details[STAND_IN_ACCOUNT_FACT], recorded_at
         elif (sitting := _read_sitting(session, chain)).body is Station.COUNCIL:  # 1.3.0 logged only the name
             yield from (
-                (stand_in.account_id, at) for stand_in in sitting.stand_ins if stand_in.name == facts["stand_in"]
+                (stand_in.account_id, recorded_at)
+                for stand_in in sitting.stand_ins
+                if stand_in.name == details["stand_in"]
             )
 
 
 def unseat_stand_ins(session: Session, council: Council, at: datetime) -> Council:
     """Return the council without seats for those who were given a member's role only in order to stand in."""
-    letters = [*_list_letters(session)]
-    memberships = _map_memberships(session, council.id, at) if letters else {}
-    letters = [(account_id, recorded_at) for account_id, recorded_at in letters if account_id in memberships]
-    stand_in_ids = {account_id for account_id, recorded_at in letters if memberships[account_id].is_live(recorded_at)}
+    account_ids_and_letter_times = [*_list_letters(session)]
+    memberships_by_account_id = _map_memberships(session, council.id, at) if account_ids_and_letter_times else {}
+    account_ids_and_letter_times = [
+        (account_id, recorded_at)
+        for account_id, recorded_at in account_ids_and_letter_times
+        if account_id in memberships_by_account_id
+    ]
+    stand_in_ids = {
+        account_id
+        for account_id, recorded_at in account_ids_and_letter_times
+        if memberships_by_account_id[account_id].is_live(recorded_at)
+    }
     council = council.with_stand_ins(stand_in_ids)
 
     # A role may have been entered in advance, to begin on the day of the sitting.
-    for account_id, recorded_at in letters:
-        member_from = memberships[account_id].valid_from
-        if recorded_at >= member_from:
+    for account_id, recorded_at in account_ids_and_letter_times:
+        membership_start = memberships_by_account_id[account_id].valid_from
+        if recorded_at >= membership_start:
             continue
         was_entered_before_letter = any(
-            appointment.at <= recorded_at and start_of_day(appointment.begins_on) == member_from
+            appointment.at <= recorded_at and start_of_day(appointment.begins_on) == membership_start
             for appointment in list_entered_appointments(session, council.id, account_id)
         )
         if was_entered_before_letter:
@@ -126,20 +137,23 @@ def unseat_stand_ins(session: Session, council: Council, at: datetime) -> Counci
 
 
 def restore_posts(session: Session, council: Council, sitting: Sitting, at: datetime) -> Council:
-    """Return the council with its chair, vice-chairs and committee as of ``at``, or unchanged if those are unknown."""
+    """Return the council with its chair, vice-chairs and committee as of ``at``, or unchanged if those are unknown.
+
+    A seating is the audit entry of an act that set these posts.
+    """
     query = select(EntryRow.at, EntryRow.facts).filter_by(tag=COUNCIL_SEATED, chain=f"province:{council.province_id}")
-    seatings = session.execute(query.order_by(EntryRow.sequence)).all()
-    earlier_seatings = [facts for seated_at, facts in seatings if seated_at <= at]
-    are_posts_unchanged = len(earlier_seatings) == len(seatings)
+    seating_entries = session.execute(query.order_by(EntryRow.sequence)).all()
+    earlier_seating_details = [details for seated_at, details in seating_entries if seated_at <= at]
+    are_posts_unchanged = len(earlier_seating_details) == len(seating_entries)
     if are_posts_unchanged:
         return council
 
-    if earlier_seatings:
-        last_seating = earlier_seatings[-1]
-        vice_chairs = last_seating.get("vice_chairs", "").split(", ")
-        committee = last_seating.get("committee", "").split(", ")
+    if earlier_seating_details:
+        last_seating_details = earlier_seating_details[-1]
+        vice_chairs = last_seating_details.get("vice_chairs", "").split(", ")
+        committee = last_seating_details.get("committee", "").split(", ")
         past_council = council.with_posts(
-            last_seating.get("decision_number", ""), last_seating["chair"], vice_chairs, committee
+            last_seating_details.get("decision_number", ""), last_seating_details["chair"], vice_chairs, committee
         )
     else:  # the first posts were loaded from a file
         past_council = sync_council_members(
@@ -158,7 +172,9 @@ def restore_posts(session: Session, council: Council, sitting: Sitting, at: date
 def find_council_for_tie(session: Session, sitting: Sitting, at: datetime) -> Council | None:
     """Return the members who have a post, if the sitting is tied. Their names are those of their appointment."""
     row = session.get(CouncilRow, sitting.council_id) if sitting.stage is SittingStage.TIED else None
-    if row is None or not (members := _map_memberships(session, row.id, at)):
+    if row is None or not (memberships_by_account_id := _map_memberships(session, row.id, at)):
         return None
-    names = {seat.account_id: seat.name for seat in row.seats if seat.account_id in members}
-    return sync_council_members(from_row(row, Council), names)
+    names_by_account_id = {
+        seat.account_id: seat.name for seat in row.seats if seat.account_id in memberships_by_account_id
+    }
+    return sync_council_members(from_row(row, Council), names_by_account_id)

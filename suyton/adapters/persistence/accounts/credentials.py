@@ -50,6 +50,7 @@ class SignInSession:
     awaits_key: bool = False
     """Whether the password was accepted but the passkey is still required."""
     has_key: bool = False
+    """Whether the account has a passkey."""
 
 
 @dataclass(frozen=True)
@@ -59,6 +60,7 @@ class OpenSession:
     opened_at: datetime
     used_at: datetime
     is_this: bool
+    """Whether it is the session that asks for the list."""
 
 
 @dataclass(frozen=True)
@@ -124,11 +126,11 @@ class Credentials(Queries):
                 "password_hash": make_password_placeholder(at)
             }
             insert_if_absent(session, AccountRow, **columns)
-            row = session.get_one(AccountRow, FIRST_ADMIN_ACCOUNT.id, with_for_update=True)
-            link = _build_password_link(row)
+            account_row = session.get_one(AccountRow, FIRST_ADMIN_ACCOUNT.id, with_for_update=True)
+            link = _build_password_link(account_row)
             if link and link.works_until <= at:
-                row.password_hash = make_password_placeholder(at)
-            return _build_password_link(row)
+                account_row.password_hash = make_password_placeholder(at)
+            return _build_password_link(account_row)
 
     # --- passwords --------------------------------------------------------------------------------
 
@@ -161,10 +163,10 @@ class Credentials(Queries):
         with self._transactions.open_write_session() as session:
             link = _require_password_link(session, code, at)
             # Of two concurrent requests, the second finds that the link is used.
-            row = session.get_one(AccountRow, link.account.id, with_for_update=True)
-            if _build_password_link(row) != link:
+            account_row = session.get_one(AccountRow, link.account.id, with_for_update=True)
+            if _build_password_link(account_row) != link:
                 raise LinkUsed()
-            row.password_hash = password_hash
+            account_row.password_hash = password_hash
             return link.account
 
     def change_password(self, account: Account, password: str, current_secret: str) -> None:
@@ -205,38 +207,42 @@ class Credentials(Queries):
     def link_external_identity(self, account_id: str, provider: str, subject: str) -> Account | None:
         """Link a single sign-on identity to the account, and return the account.
 
-        Return None if the account is closed, has another identity at this provider, or the identity belongs to
-        another account.
+        ``subject`` is the user's id at the provider. Return None if the account is closed, has another identity at
+        this provider, or the identity belongs to another account.
         """
         with self._transactions.open_write_session() as session:
-            row = session.get(AccountRow, account_id, with_for_update=True)
+            account_row = session.get(AccountRow, account_id, with_for_update=True)
             identities_query = select(LinkedIdentityRow).where(LinkedIdentityRow.account_id == account_id)
             existing_link = session.scalars(
                 identities_query.where(LinkedIdentityRow.provider == provider)
             ).one_or_none()
             if (
-                row is None
-                or not row.is_active_at(datetime.now(UTC))
+                account_row is None
+                or not account_row.is_active_at(datetime.now(UTC))
                 or (existing_link and existing_link.subject != subject)
             ):
                 return None
 
-            identity = {"provider": provider, "subject": subject}
-            insert_if_absent(session, LinkedIdentityRow, **identity, account_id=account_id)
+            identity_columns = {"provider": provider, "subject": subject}
+            insert_if_absent(session, LinkedIdentityRow, **identity_columns, account_id=account_id)
             stored_link = session.get_one(LinkedIdentityRow, (provider, subject))
-            return from_row(row, Account) if stored_link.account_id == account_id else None
+            return from_row(account_row, Account) if stored_link.account_id == account_id else None
 
     # --- signing in -------------------------------------------------------------------------------
 
     def authenticate_by_password(self, login: str, password: str, at: datetime) -> Account | None:
         """Return the account if it is open and the password is right. An unknown login takes just as long."""
-        row = self._find_first_value(_select_account_by_login(login, AccountRow))
-        password_hash = "" if row is None else row.password_hash
-        if not self._passwords.verify_password(password, password_hash) or row is None or not row.is_active_at(at):
+        account_row = self._find_first_value(_select_account_by_login(login, AccountRow))
+        password_hash = "" if account_row is None else account_row.password_hash
+        if (
+            not self._passwords.verify_password(password, password_hash)
+            or account_row is None
+            or not account_row.is_active_at(at)
+        ):
             return None
         if self._passwords.needs_rehash(password_hash):
-            self._rehash_password(row.id, password)
-        return from_row(row, Account)
+            self._rehash_password(account_row.id, password)
+        return from_row(account_row, Account)
 
     def find_id_by_login(self, login: str) -> str:
         """Return the id of the account with this login, or an empty string."""
@@ -244,22 +250,22 @@ class Credentials(Queries):
 
     def create_device_cookie(self, account_id: str) -> str:
         """Create a cookie that identifies the browser at sign-in until the password changes. It grants no access."""
-        device = secrets.token_hex(16)
+        device_id = secrets.token_hex(16)
         with self._transactions.open_read_session() as session:
             password_hash = require_account(session, account_id).password_hash
-        return f"{device}.{_sign_with_password_hash(f'{account_id}/{device}', password_hash)}"
+        return f"{device_id}.{_sign_with_password_hash(f'{account_id}/{device_id}', password_hash)}"
 
     def verify_device_cookie(self, login: str, cookie: str) -> str:
         """Return the device id in a cookie if it is valid for this login, else an empty string."""
-        device, _, signature = cookie.partition(".")
+        device_id, _, signature = cookie.partition(".")
         with self._transactions.open_read_session() as session:
             rows = session.execute(_select_account_by_login(login, AccountRow.id, AccountRow.password_hash))
             account_id, password_hash = rows.one_or_none() or ("", "")
 
         # The account id is signed too, since demo accounts share one password hash.
-        expected_signature = _sign_with_password_hash(f"{account_id}/{device}", password_hash)
+        expected_signature = _sign_with_password_hash(f"{account_id}/{device_id}", password_hash)
         is_valid = hmac.compare_digest(expected_signature.encode(), signature.encode())
-        return device if is_valid and password_hash else ""
+        return device_id if is_valid and password_hash else ""
 
     def _rehash_password(self, account_id: str, password: str) -> None:
         new_hash = self._passwords.hash_password(password)
@@ -269,35 +275,40 @@ class Credentials(Queries):
     def create_session(self, account_id: str, at: datetime, expires_at: datetime) -> tuple[str, SignInSession]:
         """Return a new session with its secret cookie value. If the account has a passkey, the session awaits it."""
         secret = generate_secret()
-        csrf = generate_secret()
+        csrf_token = generate_secret()
         with self._transactions.open_write_session() as session:
             account = from_row(require_account(session, account_id), Account)
             # Every sign-in deletes expired sessions, so the table needs no cleanup job.
             session.execute(delete(SessionRow).where(SessionRow.expires_at <= at))
 
-            has_key = exists().where(PasskeyRow.account_id == account_id)
-            awaits_key = session.scalar(select(has_key)) is True
+            has_passkey = exists().where(PasskeyRow.account_id == account_id)
+            awaits_passkey = session.scalar(select(has_passkey)) is True
             session.add(
                 SessionRow(
                     secret_sha256=hash_secret(secret),
                     account_id=account_id,
-                    csrf=csrf,
+                    csrf=csrf_token,
                     opened_at=at,
                     expires_at=expires_at,
                     used_at=at,
-                    awaits_key=awaits_key,
+                    awaits_key=awaits_passkey,
                     challenge="",
                 )
             )
             return secret, SignInSession(
-                account=account, csrf=csrf, expires_at=expires_at, used_at=at, proved_at=None, awaits_key=awaits_key
+                account=account,
+                csrf=csrf_token,
+                expires_at=expires_at,
+                used_at=at,
+                proved_at=None,
+                awaits_key=awaits_passkey,
             )
 
     def record_last_use(self, secret: str, at: datetime, *, is_token: bool = False) -> None:
         """Record a session's or token's last use, if possible: reads must work on a full disk or a standby."""
-        used = _UPDATE_TOKEN_USE if is_token else _UPDATE_SESSION_USE
+        update_statement = _UPDATE_TOKEN_USE if is_token else _UPDATE_SESSION_USE
         with suppress(DBAPIError), self._transactions.open_write_session() as session:
-            session.connection().execute(used, {"sum": hash_secret(secret), "used_at": at})
+            session.connection().execute(update_statement, {"sum": hash_secret(secret), "used_at": at})
 
     def end_session(self, secret: str) -> None:
         with self._transactions.open_write_session() as session:
@@ -313,7 +324,10 @@ class Credentials(Queries):
         reads_only: bool = False,
         only: str = "",
     ) -> tuple[str, TokenInfo]:
-        """Create a bearer token. Its secret is returned only this once."""
+        """Create a bearer token. Its secret is returned only this once.
+
+        ``only`` names the one part of the API that the token may use, such as ``inbox``; empty for all.
+        """
         secret = generate_secret()
         token_id = f"t-{secrets.token_hex(8)}"
         token = TokenInfo(token_id, name, at, expires_at, reads_only=reads_only, only=only)
@@ -339,8 +353,8 @@ def delete_sessions_and_tokens(
 ) -> None:
     """Delete a user's sessions and tokens, or only the given row types, except the one with ``spared_sha256``."""
     for row_type in row_types or (SessionRow, TokenRow):
-        others = row_type.account_id == account_id, row_type.secret_sha256 != spared_sha256
-        session.execute(delete(row_type).where(*others))
+        conditions = row_type.account_id == account_id, row_type.secret_sha256 != spared_sha256
+        session.execute(delete(row_type).where(*conditions))
 
 
 def build_live_session_filter(at: object, used_since: object) -> tuple[ColumnElement[bool], ...]:
@@ -372,8 +386,8 @@ def _require_password_link(session: Session, code: str, at: datetime) -> Link:
 
 def _select_account_by_login(login: str, *columns: Any) -> Select[Any]:
     """Select these columns of the account with this login, ignoring case."""
-    matches = func.lower(AccountRow.login) == login.strip().lower()
-    return select(*columns).where(matches).order_by(AccountRow.login != login).limit(1)
+    has_login = func.lower(AccountRow.login) == login.strip().lower()
+    return select(*columns).where(has_login).order_by(AccountRow.login != login).limit(1)
 
 
 # Built once: building a frequent statement costs more than running it.

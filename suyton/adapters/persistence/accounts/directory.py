@@ -86,10 +86,10 @@ class Accounts(Queries):
     def list_names_by_id(self) -> dict[str, str]:
         return dict(self._list_rows(select(AccountRow.id, AccountRow.name).order_by(AccountRow.id)))
 
-    def list_labels_by_id(self, at: datetime, name_role: Callable[[str], str] | None = None) -> dict[str, str]:
+    def list_labels_by_id(self, at: datetime, get_role_label: Callable[[str], str] | None = None) -> dict[str, str]:
         """Map every account id to a display name, adding the unit, role or username where names are equal."""
         query = select(AccountRow.id, AccountRow.login, AccountRow.name).order_by(AccountRow.id)
-        return self._disambiguate_names([Account(*row) for row in self._list_rows(query)], at, name_role)
+        return self._disambiguate_names([Account(*row) for row in self._list_rows(query)], at, get_role_label)
 
     def get_actor(self, account_id: str) -> Actor:
         return self.build_actor(self.get_account(account_id))
@@ -114,10 +114,11 @@ class Accounts(Queries):
             .order_by(AccountRow.id)
             .distinct()
         )
-        holders = [(from_row(row, Account), role) for row, role in rows]
+        holders = [(from_row(account_row, Account), role) for account_row, role in rows]
 
         def get_sort_key(holder: tuple[Account, Role]) -> tuple[str, str]:
-            return holder[1], vietnamese_sort_key(holder[0].name, is_person=True)
+            account, role = holder
+            return role, vietnamese_sort_key(account.name, is_person=True)
 
         return tuple(sorted(holders, key=get_sort_key))
 
@@ -156,13 +157,13 @@ class Accounts(Queries):
         )
 
     def _disambiguate_names(
-        self, accounts: Sequence[Account], at: datetime, name_role: Callable[[str], str] | None = None
+        self, accounts: Sequence[Account], at: datetime, get_role_label: Callable[[str], str] | None = None
     ) -> dict[str, str]:
         """Return display names by id; namesakes get their unit in brackets, else their role, else their username."""
-        names = {account.id: account.name for account in accounts}
-        namesake_ids = {account_id for group in group_namesakes(names) for account_id in group}
+        names_by_account_id = {account.id: account.name for account in accounts}
+        namesake_ids = {account_id for group in group_namesakes(names_by_account_id) for account_id in group}
         if not namesake_ids:
-            return names
+            return names_by_account_id
 
         role_rows = self._list_rows(
             select(AppointmentRow.account_id, UnitRow.name, AppointmentRow.role)
@@ -170,13 +171,19 @@ class Accounts(Queries):
             .where(AppointmentRow.account_id.in_(namesake_ids), *_build_current_role_filter(at))
             .order_by(AppointmentRow.scope_id, AppointmentRow.role)
         )
-        unit_names = {account_id: unit_name for account_id, unit_name, _ in role_rows if unit_name}
-        role_names = {account_id: name_role(role) for account_id, _, role in role_rows} if name_role else {}
-        details = {
-            account.id: (unit_names.get(account.id, ""), role_names.get(account.id, ""), account.login)
+        unit_names_by_account_id = {account_id: unit_name for account_id, unit_name, _ in role_rows if unit_name}
+        role_names_by_account_id = (
+            {account_id: get_role_label(role) for account_id, _, role in role_rows} if get_role_label else {}
+        )
+        details_by_account_id = {
+            account.id: (
+                unit_names_by_account_id.get(account.id, ""),
+                role_names_by_account_id.get(account.id, ""),
+                account.login,
+            )
             for account in accounts
         }
-        return tell_namesakes_apart(names, details)
+        return tell_namesakes_apart(names_by_account_id, details_by_account_id)
 
     def list_staffed_scopes(self, role: Role, scope_ids: Collection[str], at: datetime) -> frozenset[str]:
         """Return those of these scopes in which somebody holds the role at ``at``."""
@@ -223,22 +230,22 @@ class Accounts(Queries):
             IdempotencyKeyReused: an assignment with this id exists under another key.
         """
         chain = assigning.assignment_chain_id(assignment.id)
-        paper = assignment.paper
-        scans = (paper.scan,) if paper and paper.scan else ()
+        paper_assignment = assignment.paper
+        scans = (paper_assignment.scan,) if paper_assignment and paper_assignment.scan else ()
         act = Act(key, actor, at, attachments=scans, asked=hash_user_input(assignment))
-        tag = assigning.ENTERED if paper else assigning.GIVEN
+        tag = assigning.ENTERED if paper_assignment else assigning.GIVEN
 
         with self._transactions.open_write_session() as session:
             head = lock_audit_chain(session, chain)
             if receipt := find_receipt_by_key(session, chain, tag, act):
                 return receipt
 
-            if paper:
+            if paper_assignment:
                 standing_body_id = _find_standing_body_id(session, assignment)
                 signer = load_signer_actor(session, assignment.signer_id)
                 revoked_assignments = list_revoked_assignments(session, assignment.signer_id, assignment.province_id)
                 step = assigning.record_paper_assignment(
-                    assignment, paper, standing_body_id, act, signer, revoked_assignments
+                    assignment, paper_assignment, standing_body_id, act, signer, revoked_assignments
                 )
             else:
                 step = assigning.grant_signing_authority(assignment, act)
@@ -252,8 +259,8 @@ class Accounts(Queries):
     def list_signing_assignments(self, province_id: str) -> tuple[Assignment, ...]:
         """List all assignments of a province, ended ones included, newest first."""
         query = select(AssignmentRow).where(AssignmentRow.province_id == province_id)
-        newest = query.order_by(AssignmentRow.valid_from.desc(), AssignmentRow.id)
-        return self._list_as_dataclasses(Assignment, newest)
+        sorted_query = query.order_by(AssignmentRow.valid_from.desc(), AssignmentRow.id)
+        return self._list_as_dataclasses(Assignment, sorted_query)
 
     def revoke_assignment(self, assignment_id: str, act: Act, *, from_start: bool = False) -> Receipt:
         """End a current or future assignment now, with an audit entry. Idempotent.
@@ -269,25 +276,25 @@ class Accounts(Queries):
         """
         with self._transactions.open_write_session() as session:
             # Lock the rows first, as signing does, so that the second writer sees the first.
-            rows = lock_assignments_of_signer(session, assignment_id)
-            row = require_found(rows.get(assignment_id), "assignment", assignment_id)
+            rows_by_id = lock_assignments_of_signer(session, assignment_id)
+            row = require_found(rows_by_id.get(assignment_id), "assignment", assignment_id)
             chain = assigning.assignment_chain_id(assignment_id)
             head = lock_audit_chain(session, chain)
             assignment = from_row(row, Assignment)
-            is_ended_by_office = assigning.is_office_ending_paper_authority(assignment, act)
-            tag = assigning.ENDED if is_ended_by_office else assigning.REVOKED
+            is_ended_by_chairmans_staff = assigning.is_office_ending_paper_authority(assignment, act)
+            tag = assigning.ENDED if is_ended_by_chairmans_staff else assigning.REVOKED
             if receipt := find_receipt_by_key(session, chain, tag, act):
                 return receipt
 
             standing_body_id = _find_standing_body_id(session, assignment)
             step = assigning.revoke_assignment(assignment, act, standing_body_id, from_start=from_start)
             row.valid_to = step.state.valid_to
-            if not (is_ended_by_office or from_start):
+            if not (is_ended_by_chairmans_staff or from_start):
                 other_assignments = (
-                    from_row(other_row, Assignment) for other_row in rows.values() if other_row is not row
+                    from_row(other_row, Assignment) for other_row in rows_by_id.values() if other_row is not row
                 )
                 for overlap_step in assigning.revoke_overlapping_assignments(assignment, other_assignments, act):
-                    rows[overlap_step.state.id].valid_to = overlap_step.state.valid_to
+                    rows_by_id[overlap_step.state.id].valid_to = overlap_step.state.valid_to
                     append_audit_entry(
                         session, lock_audit_chain(session, overlap_step.entry.chain), overlap_step.entry, NO_FILTER_KEYS
                     )
@@ -346,15 +353,15 @@ def derive_appointments(
     if not any(appointment.role in UNIT_LEVEL_ROLES for appointment in appointments):
         return appointments
 
-    units = load_units()
-    appointments_after_mergers = (*appointments, *derive_merged_unit_roles(appointments, units))
+    unit_histories = load_units()
+    appointments_after_mergers = (*appointments, *derive_merged_unit_roles(appointments, unit_histories))
     unit_ids = {
         appointment.scope_id for appointment in appointments_after_mergers if appointment.role in UNIT_LEVEL_ROLES
     }
     return (
         *appointments_after_mergers,
-        *derive_bloc_roles(appointments_after_mergers, load_years_led(unit_ids), units),
-        *derive_child_unit_roles(appointments_after_mergers, units),
+        *derive_bloc_roles(appointments_after_mergers, load_years_led(unit_ids), unit_histories),
+        *derive_child_unit_roles(appointments_after_mergers, unit_histories),
     )
 
 

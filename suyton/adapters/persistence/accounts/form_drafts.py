@@ -43,11 +43,13 @@ class DraftEdit:
 class FormDraft:
     account_id: str
     place: str
-    """The page's URL."""
+    """The URL of the form's page."""
     act: str
     title: str
     typed: FormFieldValues
+    """The submitted values, as (field name, value)."""
     papers: tuple[DocumentReference, ...]
+    """The files that were uploaded with the form."""
     saved_at: datetime
     tab_id: str = ""
     save_number: int = 0
@@ -68,33 +70,33 @@ class FormDrafts(Queries):
         with self._transactions.open_write_session() as session:
             session.execute(delete(FormDraftRow).where(FormDraftRow.saved_at < draft.saved_at - DRAFT_RETENTION))
 
-            values = dataclass_to_columns(draft, FormDraftRow)
-            if not insert_if_absent(session, FormDraftRow, **values):
-                form_key = {name: values.pop(name) for name in ("account_id", "place", "act")}
+            columns = dataclass_to_columns(draft, FormDraftRow)
+            if not insert_if_absent(session, FormDraftRow, **columns):
+                form_key = {name: columns.pop(name) for name in ("account_id", "place", "act")}
                 update_draft = (
-                    update(FormDraftRow).filter_by(**form_key).where(_match_drafts_seen_by_tab(edit)).values(**values)
+                    update(FormDraftRow).filter_by(**form_key).where(_match_drafts_seen_by_tab(edit)).values(**columns)
                 )
                 if session.execute(update_draft.returning(FormDraftRow.act)).first() is None:
                     return False
 
             is_of_account = FormDraftRow.account_id == draft.account_id
-            save_times = select(FormDraftRow.saved_at).where(is_of_account).order_by(FormDraftRow.saved_at.desc())
+            save_times_query = select(FormDraftRow.saved_at).where(is_of_account).order_by(FormDraftRow.saved_at.desc())
             is_over_limit = (
-                FormDraftRow.saved_at <= save_times.offset(MAX_DRAFTS_PER_ACCOUNT).limit(1).scalar_subquery()
+                FormDraftRow.saved_at <= save_times_query.offset(MAX_DRAFTS_PER_ACCOUNT).limit(1).scalar_subquery()
             )
             session.execute(delete(FormDraftRow).where(is_of_account, is_over_limit))
             return True
 
     def has_newer_draft(self, account_id: str, page_url: str, act: str, edit: DraftEdit) -> bool:
-        newer = select(FormDraftRow.act).filter_by(account_id=account_id, place=page_url, act=act)
+        draft_query = select(FormDraftRow.act).filter_by(account_id=account_id, place=page_url, act=act)
         with self._transactions.open_read_session() as session:
-            return session.scalar(newer.where(~_match_drafts_seen_by_tab(edit))) is not None
+            return session.scalar(draft_query.where(~_match_drafts_seen_by_tab(edit))) is not None
 
     def delete_draft(self, account_id: str, page_url: str, act: str, edit: DraftEdit | None = None) -> None:
         """Delete a draft, unless it is newer than `edit`."""
-        of_form = {"account_id": account_id, "place": page_url, "act": act}
+        form_key = {"account_id": account_id, "place": page_url, "act": act}
         with self._transactions.open_write_session() as session:
-            session.execute(delete(FormDraftRow).filter_by(**of_form).where(_match_drafts_seen_by_tab(edit)))
+            session.execute(delete(FormDraftRow).filter_by(**form_key).where(_match_drafts_seen_by_tab(edit)))
 
     def list_drafts(self, account_id: str, now: datetime, page_url: str = "") -> tuple[FormDraft, ...]:
         """List a person's drafts on one page, or all of them, the latest first."""

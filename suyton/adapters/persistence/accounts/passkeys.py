@@ -25,7 +25,7 @@ class Passkey:
     used_at: datetime | None = None
 
 
-_COUNT = select(func.count()).where(PasskeyRow.account_id == bindparam("account"))
+_COUNT_PASSKEYS = select(func.count()).where(PasskeyRow.account_id == bindparam("account"))
 
 
 class Passkeys(Queries):
@@ -37,21 +37,21 @@ class Passkeys(Queries):
 
     def has_passkey(self, account_id: str) -> bool:
         with self._transactions.open_read_session() as session:
-            return bool(session.scalar(_COUNT, {"account": account_id}))
+            return bool(session.scalar(_COUNT_PASSKEYS, {"account": account_id}))
 
-    def add_passkey(self, key: Passkey, session_sha256: str) -> None:
+    def add_passkey(self, passkey: Passkey, session_sha256: str) -> None:
         """Add a passkey. The first one ends all the user's tokens and other sessions."""
         with self._transactions.open_write_session() as session:
-            if not session.scalar(_COUNT, {"account": key.account_id}):
-                delete_sessions_and_tokens(session, key.account_id, session_sha256)
-            session.add(to_row(key, PasskeyRow))
+            if not session.scalar(_COUNT_PASSKEYS, {"account": passkey.account_id}):
+                delete_sessions_and_tokens(session, passkey.account_id, session_sha256)
+            session.add(to_row(passkey, PasskeyRow))
 
-    def delete_passkey(self, account_id: str, key_id: str) -> None:
+    def delete_passkey(self, account_id: str, passkey_id: str) -> None:
         """Delete a passkey. Raises Unknown if it is not this account's."""
         with self._transactions.open_write_session() as session:
-            row = session.get(PasskeyRow, key_id)
+            row = session.get(PasskeyRow, passkey_id)
             if row is None or row.account_id != account_id:
-                raise Unknown(noun="passkey", id=key_id)
+                raise Unknown(noun="passkey", id=passkey_id)
             session.delete(row)
 
     def save_challenge(self, session_sha256: str, challenge: str) -> None:
@@ -68,9 +68,11 @@ class Passkeys(Queries):
                 row.challenge = ""
             return challenge
 
-    def mark_session_passkey_verified(self, session_sha256: str, key: Passkey, sign_count: int, at: datetime) -> None:
+    def mark_session_passkey_verified(
+        self, session_sha256: str, passkey: Passkey, sign_count: int, at: datetime
+    ) -> None:
         with self._transactions.open_write_session() as session:
-            row = session.get_one(PasskeyRow, key.id)
+            row = session.get_one(PasskeyRow, passkey.id)
             row.sign_count = sign_count
             row.used_at = at
             session_row = session.get_one(SessionRow, session_sha256)

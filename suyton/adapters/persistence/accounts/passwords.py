@@ -43,19 +43,19 @@ class Passwords:
 
     def __init__(self, hasher: PasswordHasher | None = None) -> None:
         self._hasher = hasher or PasswordHasher()
-        self._nobodys = self._hasher.hash(secrets.token_urlsafe(32))
+        self._dummy_hash = self._hasher.hash(secrets.token_urlsafe(32))
 
     def hash_password(self, password: str) -> str:
         """Return an argon2id hash string with its own salt and parameters."""
         return self._hasher.hash(password)
 
-    def verify_password(self, password: str, stored: str) -> bool:
+    def verify_password(self, password: str, stored_hash: str) -> bool:
         """Verify a password against its hash. A placeholder matches none, in equal time."""
-        usable_hash = "" if stored.startswith((UNUSABLE_HASH_PREFIX, SERVICE_ACCOUNT_PREFIX)) else stored
+        usable_hash = "" if stored_hash.startswith((UNUSABLE_HASH_PREFIX, SERVICE_ACCOUNT_PREFIX)) else stored_hash
         try:
-            return self._hasher.verify(usable_hash or self._nobodys, password) and bool(usable_hash)
+            return self._hasher.verify(usable_hash or self._dummy_hash, password) and bool(usable_hash)
         except (VerificationError, InvalidHashError):
             return False
 
-    def needs_rehash(self, stored: str) -> bool:
-        return self._hasher.check_needs_rehash(stored)
+    def needs_rehash(self, stored_hash: str) -> bool:
+        return self._hasher.check_needs_rehash(stored_hash)

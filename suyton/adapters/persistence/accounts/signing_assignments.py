@@ -14,7 +14,7 @@ from suyton.domain.decision.signing_assignments import ENDED, ENTERED, REVOKED, 
 from suyton.domain.procedure import Step
 from suyton.ports import Notice
 
-_NOTICES = {ENTERED: "assignment_entered", ENDED: "assignment_ended"}
+_NOTICE_CODES_BY_TAG = {ENTERED: "assignment_entered", ENDED: "assignment_ended"}
 
 
 def lock_assignments_of_signer(session: Session, assignment_id: str) -> dict[str, AssignmentRow]:
@@ -42,19 +42,19 @@ def build_assignment_notices(step: Step[Assignment], signer_name: str) -> Iterat
     """Yield notices to the Chairman and the signer of an assignment entered or ended from paper."""
     assignment = step.state
     entry = step.entry
-    if entry.tag not in _NOTICES:
+    if entry.tag not in _NOTICE_CODES_BY_TAG:
         return
 
-    facts = {name: entry.facts[name] for name in ("number", "valid_from", "valid_to")}
-    facts |= {"by": entry.account_name, "signer": signer_name, "reason": entry.reason}
+    params = {name: entry.facts[name] for name in ("number", "valid_from", "valid_to")}
+    params |= {"by": entry.account_name, "signer": signer_name, "reason": entry.reason}
     for role, account_id in ((Role.CHAIRMAN, ""), (Role.VICE_CHAIRMAN, assignment.signer_id)):
         yield Notice(
             key=f"{entry.chain}:{entry.key}:{role.value}",
             role=role,
             scope_id=assignment.province_id,
             subject=entry.chain,
-            code=_NOTICES[entry.tag],
+            code=_NOTICE_CODES_BY_TAG[entry.tag],
             at=entry.at,
             account_id=account_id,
-            facts=facts,
+            facts=params,
         )

@@ -24,11 +24,11 @@ MAX_BOOKMARKS = 30
 MAX_READERS_LISTED = 50
 
 # Limits for suggesting earlier reasons.
-SHORT = 60
+MAX_REASON_LENGTH = 60
 """The length of the longest reason that is suggested."""
-MOST_REASONS = 3
+MAX_SUGGESTED_REASONS = 3
 """How many reasons are offered."""
-LOOKED_THROUGH = 1_000
+MAX_ACTS_SEARCHED = 1_000
 """How many of the user's latest acts are searched."""
 
 BULK_ACT_RETENTION = timedelta(days=60)
@@ -39,6 +39,7 @@ class Bookmark:
     id: int
     name: str
     address: str
+    """The URL of the page."""
 
 
 @dataclass(frozen=True)
@@ -55,15 +56,15 @@ class UserDataStore(Queries):
     """Stores each user's own bookmarks, seen notices and bulk acts, and logs who read disciplinary records."""
 
     def read_bookmarks_and_unseen_count(self, actor: Actor, at: datetime) -> Sidebar:
-        query = select(BookmarkRow).where(BookmarkRow.account_id == actor.account_id)
+        bookmarks_query = select(BookmarkRow).where(BookmarkRow.account_id == actor.account_id)
         seen_at = select(NoticesSeenRow.at).where(NoticesSeenRow.account_id == actor.account_id).scalar_subquery()
-        unseen = select(func.count()).where(
+        unseen_count_query = select(func.count()).where(
             build_recipient_filter(actor, at, NoticeRow), or_(seen_at.is_(None), NoticeRow.at > seen_at)
         )
         with self._transactions.open_read_session() as session:
-            rows = session.scalars(query.order_by(BookmarkRow.id).limit(MAX_BOOKMARKS))
-            links = tuple(from_row(row, Bookmark) for row in rows)
-            return Sidebar(links, session.scalar(unseen) or 0)
+            rows = session.scalars(bookmarks_query.order_by(BookmarkRow.id).limit(MAX_BOOKMARKS))
+            bookmarks = tuple(from_row(row, Bookmark) for row in rows)
+            return Sidebar(bookmarks, session.scalar(unseen_count_query) or 0)
 
     def list_recent_reasons(self, account_id: str, tags: Collection[str]) -> tuple[str, ...]:
         """List the user's latest distinct short reasons for acts with these tags, newest first."""
@@ -72,15 +73,15 @@ class UserDataStore(Queries):
             select(EntryRow.at, EntryRow.tag, EntryRow.reason)
             .where(EntryRow.account_id == account_id)
             .order_by(EntryRow.at.desc())
-            .limit(LOOKED_THROUGH)
+            .limit(MAX_ACTS_SEARCHED)
             .subquery()
         )
         query = (
             select(latest_acts.c.reason)
-            .where(latest_acts.c.tag.in_(tags), func.length(latest_acts.c.reason).between(1, SHORT))
+            .where(latest_acts.c.tag.in_(tags), func.length(latest_acts.c.reason).between(1, MAX_REASON_LENGTH))
             .order_by(latest_acts.c.at.desc())
         )
-        return tuple(dict.fromkeys(self._list_values(query)))[:MOST_REASONS]
+        return tuple(dict.fromkeys(self._list_values(query)))[:MAX_SUGGESTED_REASONS]
 
     def save_bookmark(self, account_id: str, name: str, url: str) -> bool:
         """Bookmark a page, or rename its bookmark. Return False if the limit is reached."""
@@ -102,7 +103,7 @@ class UserDataStore(Queries):
 
     # --- who read a disciplinary record -----------------------------------------------------------
 
-    def log_discipline_read(self, subject_id: str, unit_id: str, actor: Actor, at: datetime) -> None:
+    def log_discipline_read(self, record_id: str, unit_id: str, actor: Actor, at: datetime) -> None:
         """Log, once a day, that the user saw a subject's measure, unless they are an officer of the subject's unit.
 
         Only the user's own roles count for that exemption.
@@ -110,7 +111,7 @@ class UserDataStore(Queries):
         if actor.with_own_roles_only().holds(Role.UNIT_OFFICER, unit_id, at):
             return
 
-        log_key = {"subject_id": subject_id, "account_id": actor.account_id, "day": to_local_date(at)}
+        log_key = {"subject_id": record_id, "account_id": actor.account_id, "day": to_local_date(at)}
         with self._transactions.open_read_session() as session:
             if session.get(DisciplineAccessLogRow, log_key):
                 return
@@ -127,10 +128,10 @@ class UserDataStore(Queries):
         elif case := self._find_first_value(select(NominationRow.state).where(NominationRow.id == case_id)):
             self.log_discipline_read(case.honoured_id, case.record_unit_id, actor, at)
 
-    def list_discipline_record_readers(self, subject_id: str) -> tuple[tuple[date, str], ...]:
+    def list_discipline_record_readers(self, record_id: str) -> tuple[tuple[date, str], ...]:
         """List who read this subject's disciplinary measures, by day, latest first."""
-        readers = select(DisciplineAccessLogRow.day, DisciplineAccessLogRow.account_id)
-        query = readers.where(DisciplineAccessLogRow.subject_id == subject_id)
+        readers_query = select(DisciplineAccessLogRow.day, DisciplineAccessLogRow.account_id)
+        query = readers_query.where(DisciplineAccessLogRow.subject_id == record_id)
         rows = self._list_rows(query.order_by(DisciplineAccessLogRow.day.desc()).limit(MAX_READERS_LISTED))
         return tuple((day, account_id) for day, account_id in rows)
 
@@ -153,9 +154,9 @@ class UserDataStore(Queries):
         Raises:
             IdempotencyKeyReused: another request has the same id.
         """
-        beat_at = BulkActRow.state["beat_at"].as_string()
+        last_heartbeat = BulkActRow.state["beat_at"].as_string()
         with self._transactions.open_write_session() as session:
-            is_expired = beat_at < (bulk_act.beat_at - BULK_ACT_RETENTION).isoformat()
+            is_expired = last_heartbeat < (bulk_act.beat_at - BULK_ACT_RETENTION).isoformat()
             session.execute(delete(BulkActRow).where(is_expired, BulkActRow.id != bulk_act.id))
 
             columns = {"id": bulk_act.id, "account_id": bulk_act.account_id, "state": bulk_act}

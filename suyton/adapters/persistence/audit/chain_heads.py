@@ -22,14 +22,14 @@ BATCH_SIZE = 10_000
 class AuditMarks(Queries):
     def record_verified_chain_heads(self, *, failed_chains: Container[str] = ()) -> str:
         """Record the head of each audit chain that has grown, and return the hash over all recorded heads."""
-        marked_length = select(func.max(MarkRow.length)).where(MarkRow.chain == ChainRow.chain)
-        grown_chains = select(ChainRow.chain, ChainRow.length, ChainRow.hash).where(
-            ChainRow.length > func.coalesce(marked_length.scalar_subquery(), 0)
+        marked_length_query = select(func.max(MarkRow.length)).where(MarkRow.chain == ChainRow.chain)
+        grown_chains_query = select(ChainRow.chain, ChainRow.length, ChainRow.hash).where(
+            ChainRow.length > func.coalesce(marked_length_query.scalar_subquery(), 0)
         )
 
         with self._transactions.open_write_session() as session:
             take_advisory_lock(session.connection(), _LOCK)
-            heads = session.execute(grown_chains, execution_options={"yield_per": BATCH_SIZE})
+            heads = session.execute(grown_chains_query, execution_options={"yield_per": BATCH_SIZE})
             for batch in heads.mappings().partitions():
                 marks = [dict(head) for head in batch if head["chain"] not in failed_chains]
                 if marks:
@@ -55,8 +55,8 @@ class AuditMarks(Queries):
         return f"{mark_id}:{digest.hexdigest()}"
 
     def old_chain_heads_match_hash(self, earlier_hash: str) -> bool:
-        last = earlier_hash.partition(":")[0]
-        return last.isdecimal() and self.hash_recorded_chain_heads(int(last)) == earlier_hash
+        last_mark_id = earlier_hash.partition(":")[0]
+        return last_mark_id.isdecimal() and self.hash_recorded_chain_heads(int(last_mark_id)) == earlier_hash
 
     def get_new_hash_unless_old_broken(self, earlier_hash: str) -> str:
         """Return the audit log's hash. If the log was altered, return ``earlier_hash``, so that checks keep failing."""

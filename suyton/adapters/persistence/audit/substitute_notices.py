@@ -9,11 +9,11 @@ from suyton.domain.calendar import to_local_date
 from suyton.ports import Notice
 
 
-def build_absence_notices(entry: Entry, absent: Person, substitute: Person) -> Iterator[Notice]:
+def build_absence_notices(entry: Entry, absent_person: Person, substitute: Person) -> Iterator[Notice]:
     """Yield notices of an absence to the substitute and the absentee, unless they entered it."""
-    facts = {name: entry.facts[name] for name in ("begins_on", "ends_on")}
-    facts |= {"by": entry.account_name, "absent": absent.name, "substitute": substitute.name}
-    for code, account_id in (("substitute_named", absent.id), ("named_substitute", substitute.id)):
+    params = {name: entry.facts[name] for name in ("begins_on", "ends_on")}
+    params |= {"by": entry.account_name, "absent": absent_person.name, "substitute": substitute.name}
+    for code, account_id in (("substitute_named", absent_person.id), ("named_substitute", substitute.id)):
         if account_id != entry.account_id:
             key = f"{entry.chain}:{entry.key}:{code}"
             account_chain = account_chain_id(account_id)
@@ -27,19 +27,23 @@ def build_absence_notices(entry: Entry, absent: Person, substitute: Person) -> I
                 code=code,
                 at=entry.at,
                 account_id=account_id,
-                facts=facts,
+                facts=params,
             )
 
 
-def build_duty_cut_notices(entry: Entry, before: Person, after: Person) -> Iterator[Notice]:
+def build_duty_cut_notices(entry: Entry, person_before: Person, person_after: Person) -> Iterator[Notice]:
     """Yield a notice to the other party of each substitution that an act on this person shortened or cancelled."""
     new_substitute_id = entry.facts.get("substitute")
     cut_substitute_ids = {
         substitute.account_id
-        for substitute in before.list_unexpired_substitutes(entry.at)
-        if substitute not in after.stand_ins
+        for substitute in person_before.list_unexpired_substitutes(entry.at)
+        if substitute not in person_after.stand_ins
     }
-    absentee_ids = {duty.in_place_of for duty in before.list_stand_in_duties(entry.at) if duty not in after.offices}
+    absentee_ids = {
+        appointment.in_place_of
+        for appointment in person_before.list_stand_in_duties(entry.at)
+        if appointment not in person_after.offices
+    }
 
     for code, account_ids in (
         ("stand_in_duty_cut", cut_substitute_ids - {new_substitute_id}),
@@ -48,7 +52,7 @@ def build_duty_cut_notices(entry: Entry, before: Person, after: Person) -> Itera
         for account_id in sorted(account_ids - {entry.account_id}):
             key = f"{entry.chain}:{entry.key}:{code}:{account_id}"
             account_chain = account_chain_id(account_id)
-            facts = {"by": entry.account_name, "name": before.name}
+            params = {"by": entry.account_name, "name": person_before.name}
             yield Notice(
                 key=key,
                 role=Role(entry.role),
@@ -57,7 +61,7 @@ def build_duty_cut_notices(entry: Entry, before: Person, after: Person) -> Itera
                 code=code,
                 at=entry.at,
                 account_id=account_id,
-                facts=facts,
+                facts=params,
             )
 
 

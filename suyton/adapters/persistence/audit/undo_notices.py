@@ -14,23 +14,25 @@ from suyton.ports import Notice
 
 
 def notify_author_of_undone_act(session: Session, step: Step[CaseT], title: str) -> None:
-    undo = step.entry
-    if undo.tag not in UNDO_TAGS:
+    undo_entry = step.entry
+    if undo_entry.tag not in UNDO_TAGS:
         return
-    undoable = select(EntryRow).where(EntryRow.chain == undo.chain, EntryRow.tag.in_(UNDO_ACT_BY_TAG))
-    row = session.scalar(undoable.order_by(EntryRow.sequence.desc()).limit(1))
-    if row is not None and row.account_id != undo.account_id:
-        insert_notice(session, make_undo_notice(from_row(row, Entry), undo, title))
+    undoable_entries_query = select(EntryRow).where(
+        EntryRow.chain == undo_entry.chain, EntryRow.tag.in_(UNDO_ACT_BY_TAG)
+    )
+    undone_row = session.scalar(undoable_entries_query.order_by(EntryRow.sequence.desc()).limit(1))
+    if undone_row is not None and undone_row.account_id != undo_entry.account_id:
+        insert_notice(session, make_undo_notice(from_row(undone_row, Entry), undo_entry, title))
 
 
-def make_undo_notice(undone: Entry, undo: Entry, title: str) -> Notice:
+def make_undo_notice(undone_entry: Entry, undo_entry: Entry, title: str) -> Notice:
     return Notice(
-        key=f"{undo.chain}:undone:{undo.key}",
-        role=Role(undone.role),
-        scope_id=undone.scope_id,
-        subject=undo.chain,
+        key=f"{undo_entry.chain}:undone:{undo_entry.key}",
+        role=Role(undone_entry.role),
+        scope_id=undone_entry.scope_id,
+        subject=undo_entry.chain,
         code="your_act_undone",
-        at=undo.at,
-        account_id=undone.account_id,
-        facts={"title": title, "tag": undone.tag, "by": undo.account_name},
+        at=undo_entry.at,
+        account_id=undone_entry.account_id,
+        facts={"title": title, "tag": undone_entry.tag, "by": undo_entry.account_name},
     )

@@ -27,20 +27,24 @@ class AllowanceChanges:
         self._list_page_changes = cache(self._read_page_changes)
         self._list_file_changes = cache(self._read_file_changes)
 
-    def apply_raise(self, own: Allowance, claim: AllowanceClaim) -> Allowance:
+    def apply_raise(self, allowance: Allowance, claim: AllowanceClaim) -> Allowance:
         """Return the allowance with any increase in force now or, for an ended case, at the time that it ended."""
 
         def find_terms(changes: _Changes) -> Mapping[str, str]:
-            return next((terms for at, terms in changes if claim.is_open_at(at)), {})
+            return next((terms for changed_at, terms in changes if claim.is_open_at(changed_at)), {})
 
-        if terms := find_terms(self._list_page_changes(claim.province_id, own.award_id, own.id)):
-            return own.raise_to(terms)
+        if terms := find_terms(self._list_page_changes(claim.province_id, allowance.award_id, allowance.id)):
+            return allowance.raise_to(terms)
 
         # Only files archived after the proposal count. A restored rules file is not archived again, so the newest
         # archived file may already have been replaced when the case was proposed.
-        file_changes = self._list_file_changes(extract_pack_name(claim.pack_id), own.award_id, own.id)
-        later_changes = [(at, terms) for at, terms in file_changes if claim.proposed_at and claim.proposed_at < at]
-        return own.raise_to(find_terms(later_changes))
+        file_changes = self._list_file_changes(extract_pack_name(claim.pack_id), allowance.award_id, allowance.id)
+        later_changes = [
+            (changed_at, terms)
+            for changed_at, terms in file_changes
+            if claim.proposed_at and claim.proposed_at < changed_at
+        ]
+        return allowance.raise_to(find_terms(later_changes))
 
     def _read_page_changes(self, province_id: str, award_id: str, allowance_id: str) -> _Changes:
         query = select(EntryRow.at, EntryRow.facts).where(
@@ -49,21 +53,21 @@ class AllowanceChanges:
             EntryRow.facts["award"].as_string() == award_id,
         )
         entries = self._session.execute(query.order_by(EntryRow.sequence.desc()))
-        return [(at, parse_joined_terms(facts.get("own_value", ""))) for at, facts in entries]
+        return [(at, parse_joined_terms(details.get("own_value", ""))) for at, details in entries]
 
     def _read_file_changes(self, pack_name: str, award_id: str, allowance_id: str) -> _Changes:
         """List when each edition of the rules files was archived, with its terms for this allowance, newest first."""
         query = select(RulebookRow.kept_at, RulebookRow.edition, RulebookRow.sha256)
         changes: _Changes = []
-        for at, edition, sha256 in self._session.execute(query.order_by(RulebookRow.kept_at.desc())).all():
-            if extract_pack_name(edition) == pack_name and is_edition_of_files(edition):
-                rulebook = find_archived_rulebook(self._session, edition, sha256)
-                rules = rulebook.only([award_id]).awards if rulebook else ()
+        for archived_at, edition_id, sha256 in self._session.execute(query.order_by(RulebookRow.kept_at.desc())).all():
+            if extract_pack_name(edition_id) == pack_name and is_edition_of_files(edition_id):
+                rulebook = find_archived_rulebook(self._session, edition_id, sha256)
+                award_rules = rulebook.only([award_id]).awards if rulebook else ()
                 matching_terms = (
                     allowance.format_terms()
-                    for rule in rules
-                    for allowance in rule.list_allowances()
+                    for award_rule in award_rules
+                    for allowance in award_rule.list_allowances()
                     if allowance.id == allowance_id
                 )
-                changes.append((at, next(matching_terms, {})))
+                changes.append((archived_at, next(matching_terms, {})))
         return changes

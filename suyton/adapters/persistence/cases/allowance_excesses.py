@@ -46,31 +46,37 @@ class CaseExcess:
     at: datetime
     """When the excess was explained, or else when the case was proposed."""
     size: int
+    """The number of awards that the allowance permits."""
     used: int
+    """The number of awards that count against it."""
     per: str
+    """The allowance's scope: a value of `AllowanceScope`."""
 
 
-def compute_excesses(session: Session, *where: ColumnElement[bool]) -> dict[str, CaseExcess]:
-    """Map the id of each matching case that exceeds an allowance to its largest excess."""
-    exceeded_uses = sorted(AllowanceReader(session).list_exceeded_uses(*where), key=_count_places_over)
+def compute_excesses(session: Session, *conditions: ColumnElement[bool]) -> dict[str, CaseExcess]:
+    """Map the id of each matching case that exceeds an allowance to its largest excess.
+
+    The uses are sorted by their excess, so a case's largest comes last and overwrites the others.
+    """
+    exceeded_uses = sorted(AllowanceReader(session).list_exceeded_uses(*conditions), key=_count_places_over)
     if not exceeded_uses:
         return {}
 
     explained_at = NominationRow.state["allowance_reason", "at"].as_string()
-    query = select(NominationRow.id, explained_at).where(explained_at.is_not(None), *where)
-    explanation_times = {case_id: datetime.fromisoformat(at) for case_id, at in session.execute(query)}
+    query = select(NominationRow.id, explained_at).where(explained_at.is_not(None), *conditions)
+    explanation_times_by_case_id = {case_id: datetime.fromisoformat(at) for case_id, at in session.execute(query)}
     return {
         claim.id: CaseExcess(
             nomination_id=claim.id,
             province_id=claim.province_id,
             unit_id=claim.unit_id,
             year=claim.year,
-            at=explanation_times.get(claim.id) or claim.proposed_at or claim.stage_since,
-            size=use.size,
-            used=use.used,
-            per=use.pool.allowance.per.value,
+            at=explanation_times_by_case_id.get(claim.id) or claim.proposed_at or claim.stage_since,
+            size=allowance_use.size,
+            used=allowance_use.used,
+            per=allowance_use.pool.allowance.per.value,
         )
-        for claim, use in exceeded_uses
+        for claim, allowance_use in exceeded_uses
     }
 
 
@@ -87,9 +93,9 @@ def match_outdated_cases(session: Session, year: int) -> ColumnElement[bool]:
     return and_(NominationRow.year == year, is_affected)
 
 
-def match_current_rows(year: int, outdated: ColumnElement[bool]) -> ColumnElement[bool]:
+def match_current_rows(year: int, is_outdated: ColumnElement[bool]) -> ColumnElement[bool]:
     """Build the SQL condition for the year's cached excess rows that are up to date."""
-    return and_(ExcessRow.year == year, ExcessRow.nomination_id.not_in(select(NominationRow.id).where(outdated)))
+    return and_(ExcessRow.year == year, ExcessRow.nomination_id.not_in(select(NominationRow.id).where(is_outdated)))
 
 
 def _read_cache_version(session: Session) -> str:
@@ -118,32 +124,38 @@ def _match_cases_affected_after(session: Session, position: int) -> ColumnElemen
         table.round_id,
         table.award_id,
         table.kind,
-        table.state["achievement_id"].as_string().label("deed"),
+        table.state["achievement_id"].as_string().label("deed"),  # the movement's id, in a case for a movement
     )
-    cases = session.execute(select(*columns).where(table.id.in_(list_ids("nomination")))).all()
+    changed_cases = session.execute(select(*columns).where(table.id.in_(list_ids("nomination")))).all()
     record_unit_ids = {unit_id for chain, unit_id, _ in entries if chain.startswith("subject:")}
-    movement_ids = list_ids("movement") | {case.deed for case in cases if case.kind is CommendationKind.MOVEMENT}
-    award_ids = _list_shared_awards(session, {case.award_id for case in cases}, has_new_facts=bool(record_unit_ids))
+    movement_ids = list_ids("movement") | {
+        case.deed for case in changed_cases if case.kind is CommendationKind.MOVEMENT
+    }
+    award_ids = _list_shared_awards(
+        session, {case.award_id for case in changed_cases}, has_new_facts=bool(record_unit_ids)
+    )
     return or_(
-        table.unit_id.in_(record_unit_ids | {case.unit_id for case in cases}),
-        table.round_id.in_((list_ids("round") | {case.round_id for case in cases}) - {""}),
+        table.unit_id.in_(record_unit_ids | {case.unit_id for case in changed_cases}),
+        table.round_id.in_((list_ids("round") | {case.round_id for case in changed_cases}) - {""}),
         table.award_id.in_(award_ids),
         *map(match_movement, movement_ids),
     )
 
 
-def _list_shared_awards(session: Session, changed_ids: Collection[str], *, has_new_facts: bool) -> set[str]:
+def _list_shared_awards(session: Session, changed_award_ids: Collection[str], *, has_new_facts: bool) -> set[str]:
     """List the awards with a province-wide allowance that the changed awards or new facts may count against."""
     editions = session.execute(select(RulebookRow.edition, RulebookRow.sha256)).all()
     award_ids = set()
-    for edition, sha256 in editions:
-        rulebook = find_archived_rulebook(session, edition, sha256)
+    for edition_id, sha256 in editions:
+        rulebook = find_archived_rulebook(session, edition_id, sha256)
         if not rulebook:
             continue
-        for rule in rulebook.awards:
-            for allowance in rule.list_allowances():
+        for award_rule in rulebook.awards:
+            for allowance in award_rule.list_allowances():
                 is_province_wide = allowance.per in {AllowanceScope.YEAR, AllowanceScope.SITTING}
-                is_affected = has_new_facts or allowance.award_id in changed_ids or allowance.of_award in changed_ids
+                is_affected = (
+                    has_new_facts or allowance.award_id in changed_award_ids or allowance.of_award in changed_award_ids
+                )
                 if is_province_wide and is_affected:
                     award_ids.add(allowance.award_id)
     return award_ids
@@ -194,8 +206,8 @@ class Excesses(Queries):
         with self._transactions.open_read_session() as session:
             year_row = session.get(ExcessYearRow, year)
             old_version = {"position": year_row.position, "basis": year_row.basis} if year_row else None
-            position = session.scalar(select(func.max(AuditPositionRow.place))) or 0
-            new_version = {"position": position, "basis": _read_cache_version(session)}
+            log_position = session.scalar(select(func.max(AuditPositionRow.place))) or 0
+            new_version = {"position": log_position, "basis": _read_cache_version(session)}
             if old_version == new_version:
                 return
 
@@ -211,9 +223,9 @@ class Excesses(Queries):
         with self._transactions.open_write_session() as session:
             if _advance_cached_log_position(session, year, old_version, new_version):
                 for start in range(0, len(changed_ids), MAX_CHANGES):
-                    batch = changed_ids[start : start + MAX_CHANGES]
-                    session.execute(delete(ExcessRow).where(ExcessRow.nomination_id.in_(batch)))
-                    if rows := [asdict(new_excesses[case_id]) for case_id in batch if case_id in new_excesses]:
+                    case_ids = changed_ids[start : start + MAX_CHANGES]
+                    session.execute(delete(ExcessRow).where(ExcessRow.nomination_id.in_(case_ids)))
+                    if rows := [asdict(new_excesses[case_id]) for case_id in case_ids if case_id in new_excesses]:
                         session.execute(insert(ExcessRow), rows)
 
 

@@ -26,7 +26,7 @@ from suyton.domain.ballot.published_count import (
     build_ballot_receipt,
 )
 
-OPEN, CLOSED, COUNTED, VOID = (stage.value for stage in BallotStage)
+OPEN_STAGE, CLOSED_STAGE, COUNTED_STAGE, VOID_STAGE = (stage.value for stage in BallotStage)
 
 
 def append_ballot_entry(session: Session, row: BallotRow, entry: Entry) -> None:
@@ -36,7 +36,7 @@ def append_ballot_entry(session: Session, row: BallotRow, entry: Entry) -> None:
 
 
 def build_ballot_entry(
-    ballot_id: str, act: str, act_key: str, at: datetime, stages: tuple[str, str], facts: dict[str, str]
+    ballot_id: str, act: str, act_key: str, at: datetime, *, stages: tuple[str, str], details: dict[str, str]
 ) -> Entry:
     """Build a system audit entry for a ballot. The user and reason are in the round's or sitting's own entry."""
     stage_from, stage_to = stages
@@ -51,29 +51,29 @@ def build_ballot_entry(
         scope_id="",
         stage_from=stage_from,
         stage_to=stage_to,
-        facts=facts,
+        facts=details,
     )
 
 
 def build_cast_audit_entry(
-    box: LockedBox, voter: Voter, actor: Actor, key: str, at: datetime, *, paper_hash: str
+    ballot_box: LockedBox, voter: Voter, actor: Actor, key: str, at: datetime, *, paper_hash: str
 ) -> Entry:
     """Build the audit entry of a cast: the voter and the encrypted paper's hash, no choices."""
-    appointment = actor.held(box.ballot.voter_role, voter.id, at)
-    substitute_facts = {IN_PLACE_OF_FACT: appointment.in_place_of} if appointment and appointment.in_place_of else {}
+    appointment = actor.held(ballot_box.ballot.voter_role, voter.id, at)
+    substitute_details = {IN_PLACE_OF_FACT: appointment.in_place_of} if appointment and appointment.in_place_of else {}
     return Entry(
-        chain=box.head.chain,
+        chain=ballot_box.head.chain,
         key=key,
         tag=CAST_TAG,
         at=at,
         account_id=actor.account_id,
         account_name=actor.name,
-        role=box.ballot.voter_role.value,
-        scope_id=get_voter_unit_or_ballot_owner(box.ballot.voter_role, voter.id, box.ballot.owner),
-        stage_from=box.stage.value,
-        stage_to=box.stage.value,
+        role=ballot_box.ballot.voter_role.value,
+        scope_id=get_voter_unit_or_ballot_owner(ballot_box.ballot.voter_role, voter.id, ballot_box.ballot.owner),
+        stage_from=ballot_box.stage.value,
+        stage_to=ballot_box.stage.value,
         on_behalf_of=voter.id,
-        facts={"voter": voter.id, "voter_name": voter.name, PAPER_FACT: paper_hash} | substitute_facts,
+        facts={"voter": voter.id, "voter_name": voter.name, PAPER_FACT: paper_hash} | substitute_details,
     )
 
 
@@ -89,7 +89,7 @@ def build_bloc_audit_filter_keys(session: Session, ballot_owner_chain: str) -> A
     return AuditFilterKeys(bloc_id=find_owner_bloc_id(session, ballot_owner_chain))
 
 
-def build_voter_audit_filter_keys(box: LockedBox, voter: Voter) -> AuditFilterKeys:
+def build_voter_audit_filter_keys(ballot_box: LockedBox, voter: Voter) -> AuditFilterKeys:
     """Return the keys by which a voter's audit entry is filtered: bloc and unit."""
-    unit_id = voter.id if box.ballot.voter_role is Role.UNIT_OFFICER else None
-    return AuditFilterKeys(unit_id=unit_id, bloc_id=box.bloc_id)
+    unit_id = voter.id if ballot_box.ballot.voter_role is Role.UNIT_OFFICER else None
+    return AuditFilterKeys(unit_id=unit_id, bloc_id=ballot_box.bloc_id)

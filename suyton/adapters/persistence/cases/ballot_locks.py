@@ -63,7 +63,7 @@ class BallotBoxLocker:
     """Locks ballot boxes, and caches their immutable parts."""
 
     def __init__(self) -> None:
-        self._kept: dict[str, tuple[Ballot, str | None]] = {}
+        self._ballots_and_bloc_ids: dict[str, tuple[Ballot, str | None]] = {}
 
     def lock_box(self, session: Session, ballot_id: str) -> LockedBox:
         """Lock the box until the transaction ends, and return it. Raises Unknown."""
@@ -72,11 +72,11 @@ class BallotBoxLocker:
         if row is None:
             raise errors.Unknown(noun="ballot", id=ballot_id)
 
-        if ballot_id not in self._kept:
-            if len(self._kept) >= MAX_CACHED_BALLOTS:
-                self._kept.clear()
-            self._kept[ballot_id] = _read_ballot_and_bloc(session, ballot_id)
-        ballot, bloc_id = self._kept[ballot_id]
+        if ballot_id not in self._ballots_and_bloc_ids:
+            if len(self._ballots_and_bloc_ids) >= MAX_CACHED_BALLOTS:
+                self._ballots_and_bloc_ids.clear()
+            self._ballots_and_bloc_ids[ballot_id] = _read_ballot_and_bloc(session, ballot_id)
+        ballot, bloc_id = self._ballots_and_bloc_ids[ballot_id]
         return LockedBox(
             ballot=replace(ballot, closes_at=row.closes_at),
             stage=row.stage,

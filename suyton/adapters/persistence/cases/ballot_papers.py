@@ -19,29 +19,34 @@ from suyton.domain.ballot.published_count import (
 _INSERT_PAPER = insert(BallotPaperRow)
 
 
-def store_encrypted_paper(session: Session, box: LockedBox, voter: Voter, choices: Choices) -> str:
+def store_encrypted_paper(session: Session, ballot_box: LockedBox, voter: Voter, choices: Choices) -> str:
     """Encrypt and store a ballot paper, and return its hash, which is its id.
 
     In a non-secret ballot the paper holds its voter's name. It too is decrypted only at the count,
     so nobody learns a partial result.
     """
-    is_secret = box.ballot.secret
-    paper = PublishedBallotPaper(choices) if is_secret else PublishedBallotPaper(choices, voter.id, voter.name)
-    ciphertext = encrypt_ballot_paper(box.public_key, plaintext.serialize_padded_ballot_paper(paper, box.paper_bytes))
+    is_secret = ballot_box.ballot.secret
+    ballot_paper = PublishedBallotPaper(choices) if is_secret else PublishedBallotPaper(choices, voter.id, voter.name)
+    ciphertext = encrypt_ballot_paper(
+        ballot_box.public_key, plaintext.serialize_padded_ballot_paper(ballot_paper, ballot_box.paper_bytes)
+    )
     paper_hash = hash_encrypted_ballot_paper(ciphertext)
-    values = {"id": paper_hash, "ballot_id": box.ballot.id, "sealed": ciphertext}
+    values = {"id": paper_hash, "ballot_id": ballot_box.ballot.id, "sealed": ciphertext}
     session.connection().execute(_INSERT_PAPER, values)
     return paper_hash
 
 
 def reorder_papers_by_hash(session: Session, ballot_id: str) -> None:
     """Reinsert the papers in hash order, since insertion order would match the voters in the audit log."""
-    papers = list(read_encrypted_papers(session, ballot_id).items())
+    hashes_and_ciphertexts = list(read_encrypted_papers(session, ballot_id).items())
     delete_ballot_papers(session, ballot_id)
-    if papers:
+    if hashes_and_ciphertexts:
         session.execute(
             insert(BallotPaperRow),
-            [{"id": key, "ballot_id": ballot_id, "sealed": ciphertext} for key, ciphertext in papers],
+            [
+                {"id": paper_hash, "ballot_id": ballot_id, "sealed": ciphertext}
+                for paper_hash, ciphertext in hashes_and_ciphertexts
+            ],
         )
 
 

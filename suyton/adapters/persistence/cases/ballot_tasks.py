@@ -33,9 +33,9 @@ def build_voting_tasks(ballot: Ballot) -> tuple[Task, ...]:
     )
 
 
-def get_voter_unit_or_ballot_owner(role: Role, voter_id: str, owner: str) -> str:
+def get_voter_unit_or_ballot_owner(role: Role, voter_id: str, owner_chain: str) -> str:
     """Return the scope of a voter's role: their unit, or else the round or sitting that owns the ballot."""
-    return voter_id if role is Role.UNIT_OFFICER else owner
+    return voter_id if role is Role.UNIT_OFFICER else owner_chain
 
 
 def _get_task_account_id(role: Role, voter_id: str) -> str:

@@ -12,7 +12,7 @@ from suyton.adapters.persistence.audit.log import (
     find_entry_by_key,
     replace_tasks,
 )
-from suyton.adapters.persistence.cases.ballot_audit_entries import OPEN, append_ballot_entry, build_ballot_entry
+from suyton.adapters.persistence.cases.ballot_audit_entries import OPEN_STAGE, append_ballot_entry, build_ballot_entry
 from suyton.adapters.persistence.cases.ballot_locks import lock_ballot
 from suyton.adapters.persistence.cases.ballot_tasks import build_voting_tasks, drop_voter_task
 from suyton.adapters.persistence.organisation.unit_histories import read_merged_units
@@ -54,48 +54,48 @@ def require_voter_for_actor(session: Session, ballot: Ballot, actor: Actor, at: 
     Only rows that could be the actor's are read. An officer of two units on the roll votes for the
     one that has not voted yet.
     """
-    names = {actor.account_id, *actor.scopes(Role.UNIT_OFFICER, at)}
-    rows = session.connection().execute(_SELECT_ROLL_ROWS, {"ballot": ballot.id, "names": tuple(names)})
-    roll = tuple(Voter(row.voter_id, row.name) for row in rows)
-    return get_voter_for_actor(replace(ballot, roll=roll), actor, at)
+    possible_voter_ids = {actor.account_id, *actor.scopes(Role.UNIT_OFFICER, at)}
+    rows = session.connection().execute(_SELECT_ROLL_ROWS, {"ballot": ballot.id, "names": tuple(possible_voter_ids)})
+    voters = tuple(Voter(row.voter_id, row.name) for row in rows)
+    return get_voter_for_actor(replace(ballot, roll=voters), actor, at)
 
 
 def change_roll(session: Session, ballot: Ballot, act_key: str, at: datetime) -> None:
     """Bring an open ballot's stored roll into line with ``ballot.roll``. Nobody who has voted can leave it."""
-    row = lock_ballot(session, ballot.id)
-    new_roll = {voter.id: voter for voter in ballot.roll}
-    old_ids = {voter.voter_id for voter in row.roll}
-    leavers = [voter for voter in row.roll if voter.voter_id not in new_roll]
-    newcomers = [voter for voter in ballot.roll if voter.id not in old_ids]
+    ballot_row = lock_ballot(session, ballot.id)
+    new_voters_by_id = {voter.id: voter for voter in ballot.roll}
+    old_voter_ids = {voter.voter_id for voter in ballot_row.roll}
+    leavers = [voter for voter in ballot_row.roll if voter.voter_id not in new_voters_by_id]
+    newcomers = [voter for voter in ballot.roll if voter.id not in old_voter_ids]
 
-    facts = {"came": _join_voter_names(newcomers), "left": _join_voter_names(leavers)}
-    entry = build_ballot_entry(ballot.id, "roll_changed", act_key, at, (OPEN, OPEN), facts)
+    details = {"came": _join_voter_names(newcomers), "left": _join_voter_names(leavers)}
+    entry = build_ballot_entry(ballot.id, "roll_changed", act_key, at, stages=(OPEN_STAGE, OPEN_STAGE), details=details)
     if (not newcomers and not leavers) or find_entry_by_key(session, entry.chain, entry.key) is not None:
         return
-    if row.stage is not BallotStage.OPEN:
+    if ballot_row.stage is not BallotStage.OPEN:
         raise errors.BallotClosed(ballot=ballot.id)
 
-    _replace_voters(row, leavers, newcomers)
+    _replace_voters(ballot_row, leavers, newcomers)
     # In a non-secret ballot a paper holds its voter's name, and a new one may be longer.
-    row.paper_bytes = max(row.paper_bytes, plaintext.compute_padded_size(ballot))
+    ballot_row.paper_bytes = max(ballot_row.paper_bytes, plaintext.compute_padded_size(ballot))
 
-    awaited_voters = tuple(new_roll[voter.voter_id] for voter in row.roll if not voter.has_voted)
+    awaited_voters = tuple(new_voters_by_id[voter.voter_id] for voter in ballot_row.roll if not voter.has_voted)
     replace_tasks(session, entry.chain, build_voting_tasks(replace(ballot, roll=awaited_voters)))
-    append_ballot_entry(session, row, entry)
+    append_ballot_entry(session, ballot_row, entry)
 
 
 def _join_voter_names(voters: Iterable[Voter | RollRow]) -> str:
     return ", ".join(voter.name for voter in voters)
 
 
-def _replace_voters(row: BallotRow, leavers: Iterable[RollRow], newcomers: Iterable[Voter]) -> None:
+def _replace_voters(ballot_row: BallotRow, leavers: Iterable[RollRow], newcomers: Iterable[Voter]) -> None:
     for leaver in leavers:
         if leaver.has_voted:
             raise errors.AlreadyVoted(voter=leaver.name)
-        row.roll.remove(leaver)
+        ballot_row.roll.remove(leaver)
 
-    last_position = max((voter.position for voter in row.roll), default=0)
-    row.roll += [
+    last_position = max((voter.position for voter in ballot_row.roll), default=0)
+    ballot_row.roll += [
         RollRow(voter_id=voter.id, position=position, name=voter.name, has_voted=False)
         for position, voter in enumerate(newcomers, last_position + 1)
     ]
@@ -103,42 +103,47 @@ def _replace_voters(row: BallotRow, leavers: Iterable[RollRow], newcomers: Itera
 
 def restore_absorbed_voters(session: Session, act_key: str, at: datetime) -> None:
     """Put the units whose merger was taken back on the rolls of the open ballots that had dropped them."""
-    successors = read_merged_units(session)
+    successor_ids_by_unit_id = read_merged_units(session)
     for ballot_id in session.scalars(SELECT_OPEN_BLOC_BALLOTS).all():
-        row = lock_ballot(session, ballot_id)
-        round_ = session.get_one(RoundRow, row.owner.removeprefix("round:")).state
-        if row.stage is BallotStage.OPEN and round_.ballot_id == ballot_id:
-            voted_ids = {voter.voter_id for voter in row.roll if voter.has_voted}
-            absorbed_ids = list_absorbed_voters(
-                {voter.unit_id: voter.unit_id in voted_ids for voter in round_.voters}, successors
-            )
-            ids_on_roll = {voter.voter_id for voter in row.roll}
-            roll = (
+        ballot_row = lock_ballot(session, ballot_id)
+        round_ = session.get_one(RoundRow, ballot_row.owner.removeprefix("round:")).state
+        if ballot_row.stage is BallotStage.OPEN and round_.ballot_id == ballot_id:
+            voted_ids = {voter.voter_id for voter in ballot_row.roll if voter.has_voted}
+            has_voted_by_unit_id = {voter.unit_id: voter.unit_id in voted_ids for voter in round_.voters}
+            absorbed_ids = list_absorbed_voters(has_voted_by_unit_id, successor_ids_by_unit_id)
+            ids_on_roll = {voter.voter_id for voter in ballot_row.roll}
+            new_voters = (
                 Voter(voter.unit_id, voter.unit_name)
                 for voter in round_.voters
                 if voter.unit_id in ids_on_roll or voter.unit_id not in absorbed_ids
             )
-            change_roll(session, replace(row.state, roll=tuple(roll)), act_key, at)
+            change_roll(session, replace(ballot_row.state, roll=tuple(new_voters)), act_key, at)
 
 
 def drop_absorbed_voters(session: Session, ballot: Ballot, at: datetime) -> bool:
     """Remove from an open ballot's roll the units that a merger left without a vote; return True if any."""
-    if ballot.voter_role is not Role.UNIT_OFFICER or not (successors := read_merged_units(session)):
+    if ballot.voter_role is not Role.UNIT_OFFICER or not (successor_ids_by_unit_id := read_merged_units(session)):
         return False
 
-    row = lock_ballot(session, ballot.id)
-    absorbed_ids = list_absorbed_voters({voter.voter_id: voter.has_voted for voter in row.roll}, successors)
-    absorbed_voters = [voter for voter in row.roll if voter.voter_id in absorbed_ids]
-    if not absorbed_voters or row.stage is not BallotStage.OPEN:
+    ballot_row = lock_ballot(session, ballot.id)
+    absorbed_ids = list_absorbed_voters(
+        {voter.voter_id: voter.has_voted for voter in ballot_row.roll}, successor_ids_by_unit_id
+    )
+    absorbed_voters = [voter for voter in ballot_row.roll if voter.voter_id in absorbed_ids]
+    if not absorbed_voters or ballot_row.stage is not BallotStage.OPEN:
         return False
 
     for voter in absorbed_voters:
-        row.roll.remove(voter)
+        ballot_row.roll.remove(voter)
         drop_voter_task(session, ballot, Voter(voter.voter_id, voter.name))
 
     key = f"merged:{absorbed_voters[0].voter_id}:{at.isoformat()}"  # a merger can be taken back and entered again
-    facts = {"left": _join_voter_names(absorbed_voters)}
-    append_ballot_entry(session, row, build_ballot_entry(ballot.id, "roll_changed", key, at, (OPEN, OPEN), facts))
+    details = {"left": _join_voter_names(absorbed_voters)}
+    append_ballot_entry(
+        session,
+        ballot_row,
+        build_ballot_entry(ballot.id, "roll_changed", key, at, stages=(OPEN_STAGE, OPEN_STAGE), details=details),
+    )
     session.flush()
     return True
 

@@ -37,12 +37,12 @@ class Casework(Queries):
         with self._transactions.open_read_session() as session:
             return _read_officers(session, nomination_ids, at)
 
-    def list_officer_ids(self, office_ids: Collection[str], at: datetime) -> tuple[str, ...]:
+    def list_officer_ids(self, standing_body_ids: Collection[str], at: datetime) -> tuple[str, ...]:
         """List the accounts that serve in these standing bodies."""
-        query = select(AppointmentRow.account_id).where(AppointmentRow.scope_id.in_(office_ids))
+        query = select(AppointmentRow.account_id).where(AppointmentRow.scope_id.in_(standing_body_ids))
         return self._list_values(query.where(*build_serving_officer_filter(at)).distinct())
 
-    def set_officer(self, case: Nomination, officer: Actor | None, instead_of: str, act: Act) -> Receipt:
+    def set_officer(self, case: Nomination, officer: Actor | None, expected_officer_id: str, act: Act) -> Receipt:
         """Give the dossier to an officer, or to nobody. A repeated idempotency key gets the same receipt."""
         chain = casework.build_casework_chain(case.id)
         tag = casework.ASSIGNED_TAG if officer else casework.RELEASED_TAG
@@ -52,12 +52,14 @@ class Casework(Queries):
                 return receipt
 
             current_officer = _read_officers(session, [case.id], act.at).get(case.id)
-            entry = casework.build_casework_entry(case, current_officer, officer, instead_of, act)
+            entry = casework.build_casework_entry(case, current_officer, officer, expected_officer_id, act)
             session.execute(delete(CaseworkRow).filter_by(id=case.id))
             if officer:
                 # After a merger of provinces, the officer's own standing body (listed first) is not the case's.
-                office_id = officer.scopes(Role.STANDING_OFFICER, act.at)[0]
-                session.add(CaseworkRow(id=case.id, officer_id=officer.account_id, office_id=office_id, since=act.at))
+                standing_body_id = officer.scopes(Role.STANDING_OFFICER, act.at)[0]
+                session.add(
+                    CaseworkRow(id=case.id, officer_id=officer.account_id, office_id=standing_body_id, since=act.at)
+                )
 
             insert_notices(session, build_casework_notices(case, entry))
             return append_audit_entry(session, head, entry, NO_FILTER_KEYS)
@@ -74,18 +76,18 @@ def _read_officers(session: Session, nomination_ids: Collection[str], at: dateti
         AppointmentRow.in_place_of != ""
     )
     substitutions = session.execute(substitutes_query.where(*build_serving_officer_filter(at))).all()
-    officers = {}
-    for nomination_id, officer_id, name, since in rows:
+    officers_by_nomination_id = {}
+    for nomination_id, officer_id, name, assigned_at in rows:
         substitute_ids = tuple(account_id for absent_id, account_id in substitutions if absent_id == officer_id)
-        officers[nomination_id] = CaseOfficer(officer_id, name, since, substitute_ids)
-    return officers
+        officers_by_nomination_id[nomination_id] = CaseOfficer(officer_id, name, assigned_at, substitute_ids)
+    return officers_by_nomination_id
 
 
 def build_casework_notices(case: Nomination, entry: Entry) -> Iterator[Notice]:
     """Yield notices to whoever gets the dossier and whoever loses it, unless they did it themselves."""
     new_officer_id = entry.facts.get("officer")
     old_officer_id = entry.facts.get("officer_before")
-    facts = {"by": entry.account_name, "unit": case.title, "award": case.award_id}
+    params = {"by": entry.account_name, "unit": case.title, "award": case.award_id}
     for code, account_id in (("dossier_given", new_officer_id), ("dossier_taken_away", old_officer_id)):
         if account_id and account_id != entry.account_id and new_officer_id != old_officer_id:
             key = f"{entry.chain}:{entry.key}:{code}"
@@ -97,5 +99,5 @@ def build_casework_notices(case: Nomination, entry: Entry) -> Iterator[Notice]:
                 code=code,
                 at=entry.at,
                 account_id=account_id,
-                facts=facts,
+                facts=params,
             )

@@ -11,16 +11,16 @@ from suyton.domain.procedure import Step
 
 
 class ComplaintChecks(Queries):
-    def needs_new_appraisal(self, case: Nomination, answer: Step[Nomination]) -> bool:
+    def needs_new_appraisal(self, case: Nomination, complaint_answer_step: Step[Nomination]) -> bool:
         """Return whether the case's appraisal was unlawful, or resuming the case would fail its checks. A dry run."""
-        if not enters_reserving_stage(case.stage, answer.state.stage):
+        if not enters_reserving_stage(case.stage, complaint_answer_step.state.stage):
             return False
         if case.outcome == Outcome.CANCELLED_UNLAWFUL_APPRAISAL:
             return True
         with self._transactions.open_write_session() as session:
             try:
-                sync_subject_with_nomination(session, case, answer)
-                check_nomination_step(session, case, answer)
+                sync_subject_with_nomination(session, case, complaint_answer_step)
+                check_nomination_step(session, case, complaint_answer_step)
             except DomainError:
                 return True
             finally:

@@ -31,8 +31,8 @@ class UploadRecords(Queries):
 
     def count_unused_bytes(self, account_id: str, since: datetime) -> int:
         """Return how many bytes the account has uploaded since then that no case refers to."""
-        ((size,),) = self._fetch_rows(_SELECT_UNUSED_BYTES, account=account_id, since=since)
-        return int(size or 0)
+        ((byte_count,),) = self._fetch_rows(_SELECT_UNUSED_BYTES, account=account_id, since=since)
+        return int(byte_count or 0)
 
     def was_uploaded_by(self, sha256: str, account_id: str) -> bool:
         return bool(self.filter_uploaded_by([sha256], account_id))
@@ -41,10 +41,10 @@ class UploadRecords(Queries):
         return {sha256 for (sha256,) in self._fetch_rows(_SELECT_OWN_UPLOADS, hashes=[*hashes], account=account_id)}
 
     def list_upload_names(self, sha256: str) -> tuple[str, ...]:
-        names = select(UploadRow.name).where(UploadRow.sha256 == sha256).order_by(UploadRow.at, UploadRow.account_id)
-        return tuple(dict.fromkeys(self._list_values(names)))
+        query = select(UploadRow.name).where(UploadRow.sha256 == sha256).order_by(UploadRow.at, UploadRow.account_id)
+        return tuple(dict.fromkeys(self._list_values(query)))
 
     def list_referring_chains(self, sha256: str) -> tuple[str, ...]:
         """List the audit chains that refer to a file, such as ``nomination:2023.vhxh.ban-dan-toc``."""
-        chains = select(DocumentUseRow.chain).where(DocumentUseRow.sha256 == sha256).order_by(DocumentUseRow.chain)
-        return self._list_values(chains)
+        query = select(DocumentUseRow.chain).where(DocumentUseRow.sha256 == sha256).order_by(DocumentUseRow.chain)
+        return self._list_values(query)

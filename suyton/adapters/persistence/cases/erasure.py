@@ -89,8 +89,8 @@ def _redact_chain(session: Session, chain: str) -> None:
 
 
 def _remove_name_from_bulk_acts(session: Session, case_id: str) -> None:
-    naming = select(BulkActRow).where(sql_cast(BulkActRow.state, Text).contains(case_id, autoescape=True))
-    for row in session.scalars(naming):
+    query = select(BulkActRow).where(sql_cast(BulkActRow.state, Text).contains(case_id, autoescape=True))
+    for row in session.scalars(query):
         row.state = row.state.without_personal_data(case_id)
 
 
@@ -98,18 +98,18 @@ def _list_unneeded_record_ids(session: Session, case: Nomination) -> list[str]:
     """List all records of the dossier's subject, or none if anything still needs one of them."""
     lock_people(session)  # or two last dossiers, destroyed at once, would each leave the records to the other
     record_ids = sorted(list_joined_record_ids(session, case.subject_id))
-    unit_by_record = dict(
+    unit_ids_by_record_id = dict(
         session.execute(select(SubjectRow.id, SubjectRow.unit_id).where(SubjectRow.id.in_(record_ids))).all()
     )
 
-    state = NominationRow.state
-    other_dossiers_query = select(NominationRow.year, state["destroyed_at"].as_string()).where(
-        build_record_unit_filter({case.record_unit_id, *unit_by_record.values()}),
+    state_json = NominationRow.state
+    other_dossiers_query = select(NominationRow.year, state_json["destroyed_at"].as_string()).where(
+        build_record_unit_filter({case.record_unit_id, *unit_ids_by_record_id.values()}),
         NominationRow.id != case.id,
-        state["subject_id"].as_string().in_(record_ids),
+        state_json["subject_id"].as_string().in_(record_ids),
     )
     other_dossiers = session.execute(other_dossiers_query).all()
-    has_units_own_record = any(record_id == unit_id for record_id, unit_id in unit_by_record.items())
+    has_units_own_record = any(record_id == unit_id for record_id, unit_id in unit_ids_by_record_id.items())
     if has_units_own_record or not all(destroyed_at for _, destroyed_at in other_dossiers):
         return []
 
@@ -144,4 +144,4 @@ def _delete_subject_record(session: Session, record_id: str, step: Step[Nominati
     replace_tasks(session, chain, ())
     _redact_chain(session, chain)
     entry = replace(step.entry, chain=chain, stage_from="", stage_to="")
-    append_audit_entry(session, lock_audit_chain(session, chain), entry, AuditFilterKeys(unit_id))
+    append_audit_entry(session, lock_audit_chain(session, chain), entry, AuditFilterKeys(unit_id=unit_id))

@@ -15,7 +15,7 @@ from suyton.domain.procedure import Step
 from suyton.ports import Notice
 
 
-def build_home_unit_notices(before: NominationStage | None, step: Step[Nomination]) -> Iterator[Notice]:
+def build_home_unit_notices(stage_before: NominationStage | None, step: Step[Nomination]) -> Iterator[Notice]:
     """Yield the notice to the nominee's home unit. It links to the record, as the dossier is the proposing unit's."""
     case = step.state
     if not case.home_unit_id:
@@ -23,16 +23,16 @@ def build_home_unit_notices(before: NominationStage | None, step: Step[Nominatio
 
     if step.entry.tag in list_audit_tags(NominationAct.PROPOSE):
         code = "proposed_by_other_unit"
-    elif case.stage is NominationStage.AWARDED and before is not case.stage:
+    elif case.stage is NominationStage.AWARDED and stage_before is not case.stage:
         code = "awarded_through_other_unit"
-    elif before is NominationStage.AWARDED and before is not case.stage:
+    elif stage_before is NominationStage.AWARDED and stage_before is not case.stage:
         code = "award_through_other_unit_ended"
     else:
         return
 
     key = f"{case.chain}:{case.revision}:{code}"
     record_chain = build_nomination_subject(case).chain
-    facts = {"name": case.honoured_name, "proposer": case.unit_name, "award": case.named_award}
+    params = {"name": case.honoured_name, "proposer": case.unit_name, "award": case.named_award}
     yield Notice(
         key=key,
         role=Role.UNIT_OFFICER,
@@ -40,7 +40,7 @@ def build_home_unit_notices(before: NominationStage | None, step: Step[Nominatio
         subject=record_chain,
         code=code,
         at=step.entry.at,
-        facts=facts,
+        facts=params,
     )
 
 

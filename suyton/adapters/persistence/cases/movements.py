@@ -40,7 +40,7 @@ from suyton.ports import Notice
 
 
 def build_movement_invitations(movement: Movement, unit_ids: Iterable[str], at: datetime) -> Iterator[Notice]:
-    facts = {"title": movement.name, "until": movement.ends_on.isoformat()}
+    params = {"title": movement.name, "until": movement.ends_on.isoformat()}
     for unit_id in unit_ids:
         key = f"{movement.chain}:movement_launched:{unit_id}"
         yield Notice(
@@ -50,7 +50,7 @@ def build_movement_invitations(movement: Movement, unit_ids: Iterable[str], at: 
             subject=movement.chain,
             code="movement_launched",
             at=at,
-            facts=facts,
+            facts=params,
         )
 
 
@@ -63,11 +63,11 @@ def _list_active_unit_ids(session: Session, movement: Movement, at: datetime) ->
 
 
 def _list_self_nominated_unit_ids(session: Session, movement: Movement) -> set[str]:
-    state = NominationRow.state
+    state_json = NominationRow.state
     query = select(NominationRow.unit_id).where(
         NominationRow.year >= movement.begins_on.year,
         NominationRow.kind == CommendationKind.MOVEMENT,
-        state["achievement_id"].as_string() == movement.id,
+        state_json["achievement_id"].as_string() == movement.id,
         NominationRow.honoured_name == NominationRow.unit_name,
     )
     return set(session.scalars(query))
@@ -84,7 +84,7 @@ def complete_movement_dossier_task(session: Session, case: Nomination) -> None:
     """Delete a unit's task to submit a dossier for a movement, once it has submitted one."""
     movement = find_nomination_movement(session, case)
     if movement and movement.find_unit_award_id(case.unit_id):
-        delete_user_task(session, movement.chain, case.unit_id, "")
+        delete_user_task(session, movement.chain, scope_id=case.unit_id, account_id="")
 
 
 class Movements(Queries):
@@ -117,16 +117,16 @@ class Movements(Queries):
             if receipt := find_receipt_by_key(session, case.chain, tag, act):
                 return receipt
 
-            row = session.get(MovementRow, case.id)
-            step = request.validate_and_apply(row.state if row else case, act, rulebook)
+            stored_row = session.get(MovementRow, case.id)
+            step = request.validate_and_apply(stored_row.state if stored_row else case, act, rulebook)
             request.check_expected_revision(head.length)
-            if row is None or row.state.name != step.state.name:
+            if stored_row is None or stored_row.state.name != step.state.name:
                 check_movement_name_free(step.state, session.scalars(select(MovementRow.state)))
 
             save_movement_within_allowances(session, step.state)
             nominated_unit_ids = _list_self_nominated_unit_ids(session, step.state)
             replace_tasks(session, case.chain, list_open_tasks(step.state, nominated_unit_ids))
-            if step.state.stage is MovementStage.LAUNCHED and row is None:
+            if step.state.stage is MovementStage.LAUNCHED and stored_row is None:
                 active_unit_ids = _list_active_unit_ids(session, step.state, at)
                 for notice in build_movement_invitations(step.state, active_unit_ids, at):
                     insert_notice(session, notice)

@@ -44,28 +44,28 @@ def reserve_nominations(session: Session, case_type: str, holder_chain: str, nom
         CaseHeld: it is on hold.
     """
     required_stage, listed_stage, _ = LISTING_STAGES[case_type]
-    if not (ids := sorted(nomination_ids)):
+    if not (sorted_ids := sorted(nomination_ids)):
         return
 
     # Lock the chains, so that an undo cannot run concurrently.
-    lock_audit_chains(session, [f"nomination:{nomination_id}" for nomination_id in ids])
-    cases_query = select(NominationRow.state).where(NominationRow.id.in_(ids))
-    cases = {case.id: case for case in session.scalars(cases_query)}
+    lock_audit_chains(session, [f"nomination:{nomination_id}" for nomination_id in sorted_ids])
+    cases_query = select(NominationRow.state).where(NominationRow.id.in_(sorted_ids))
+    cases_by_id = {case.id: case for case in session.scalars(cases_query)}
     reservations_query = select(ReservationRow.nomination_id).where(
-        ReservationRow.nomination_id.in_(ids), ReservationRow.noun == case_type
+        ReservationRow.nomination_id.in_(sorted_ids), ReservationRow.noun == case_type
     )
     reserved_ids = set(session.scalars(reservations_query))
 
-    for nomination_id in ids:
-        if nomination_id not in cases:
+    for nomination_id in sorted_ids:
+        if nomination_id not in cases_by_id:
             raise errors.Unknown(noun="nomination", id=nomination_id)
-        check_may_join_sitting_or_decision(cases[nomination_id], case_type)
+        check_may_join_sitting_or_decision(cases_by_id[nomination_id], case_type)
         if nomination_id in reserved_ids:
             raise errors.NominationNotReady(nomination=nomination_id, stage=listed_stage, wanted=required_stage)
         reserved_ids.add(nomination_id)
 
     # Other reservers hold the same locks. Failing that, the primary key forces a retry.
-    rows = [{"nomination_id": nomination_id, "noun": case_type, "holder": holder_chain} for nomination_id in ids]
+    rows = [{"nomination_id": nomination_id, "noun": case_type, "holder": holder_chain} for nomination_id in sorted_ids]
     session.execute(insert(ReservationRow), rows)
 
 
@@ -83,8 +83,8 @@ def free_number_and_reserve_again(session: Session, decision: Decision) -> None:
         if is_grant_or_submission:
             insert_if_absent(session, ReservationRow, nomination_id=case.id, noun="decision", holder=decision.chain)
         elif decision.kind is DecisionKind.CANCEL:
-            for use in list_reserved_achievements(case):
-                reserve_achievement(session, use, case.id)
+            for reservation in list_reserved_achievements(case):
+                reserve_achievement(session, reservation, case.id)
 
 
 def release_case_reservations(session: Session, case_type: str, holder_chain: str) -> None:
@@ -110,9 +110,9 @@ def check_undo_not_overtaken(session: Session, before: Nomination, step: Step[No
         round_ = session.scalar(select(RoundRow.state).filter_by(id=before.round_id).with_for_update(read=True))
         if round_ and is_undo_overtaken(round_, before, step.state):
             raise errors.ActedOnSince()
-        for case_type, (awaiting, _, _) in LISTING_STAGES.items():
-            key = (step.state.id, case_type)
-            if before.stage is awaiting and session.get(ReservationRow, key) is not None:
+        for case_type, (required_stage, _, _) in LISTING_STAGES.items():
+            reservation_key = (step.state.id, case_type)
+            if before.stage is required_stage and session.get(ReservationRow, reservation_key) is not None:
                 raise errors.ActedOnSince()
 
 
@@ -121,8 +121,10 @@ _DELETE_RESERVATION = delete(ReservationRow).where(
 )
 
 
-def release_nomination_reservations(session: Session, before: NominationStage | None, after: Nomination) -> None:
+def release_nomination_reservations(
+    session: Session, stage_before: NominationStage | None, nomination: Nomination
+) -> None:
     """Release a nomination's reservation once it has left an agenda or a draft."""
     for case_type in LISTING_STAGES:
-        if is_freed_from_sitting_or_draft(case_type, before, after):
-            session.connection().execute(_DELETE_RESERVATION, {"case": after.id, "list": case_type})
+        if is_freed_from_sitting_or_draft(case_type, stage_before, nomination):
+            session.connection().execute(_DELETE_RESERVATION, {"case": nomination.id, "list": case_type})

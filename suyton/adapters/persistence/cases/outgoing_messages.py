@@ -52,9 +52,11 @@ def store_messages_of_round(session: Session, before: BlocRound | None, step: St
 
     # A message to a nomination that does not exist would wait for ever, and block the round's next ballot.
     missing_ids = list_missing_dossiers(session, round_)
-    for batch in round_signals.derive_signals(change):
-        acts = [(receiver_id, list_act) for receiver_id, list_act in batch.acts if receiver_id not in missing_ids]
-        store_signals(session, [Signals(acts, batch.reopens)], step.entry.at)
+    for signals in round_signals.derive_signals(change):
+        case_ids_and_acts = [
+            (receiver_id, list_act) for receiver_id, list_act in signals.acts if receiver_id not in missing_ids
+        ]
+        store_signals(session, [Signals(case_ids_and_acts, signals.reopens)], step.entry.at)
 
 
 def list_missing_dossiers(session: Session, round_: BlocRound) -> set[str]:
@@ -76,5 +78,5 @@ def store_messages_of_decision(session: Session, before: Decision, step: Step[De
     entry = step.entry
     store_signals(session, decision_signals.derive_signals(ListChange(act, before, step.state)), entry.at)
     if act in {DecisionAct.STRIKE, DecisionAct.LAPSE} and before.kind.takes_from_lists:
-        release = entry.facts["nomination"], decision_signals.build_release_act(step.state, entry.key)
-        store_signals(session, [Signals([release])], entry.at)
+        case_id_and_release_act = entry.facts["nomination"], decision_signals.build_release_act(step.state, entry.key)
+        store_signals(session, [Signals([case_id_and_release_act])], entry.at)

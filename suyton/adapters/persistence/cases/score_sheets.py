@@ -26,15 +26,15 @@ def store_score_sheets(session: Session, round_id: str, sheets: Sequence[ScoreSh
     for sheet in sheets:
         values = dataclass_to_columns(sheet, ScoreSheetRow) | {"sha256": sheet.sha256}
         insert_if_absent(session, ScoreSheetRow, round_id=round_id, **values)
-        for line in sheet.lines:
-            record_document_uses(session, f"round:{round_id}", line.evidence)
+        for criterion_score in sheet.lines:
+            record_document_uses(session, f"round:{round_id}", criterion_score.evidence)
 
 
 def read_current_score_sheets(session: Session, round_: BlocRound) -> Mapping[str, ScoreSheet]:
     """Return the round's current score sheets by SHA-256 hash."""
     current_hashes = set()
-    for line in round_.scores:
-        for sheet in (line.self_sheet, line.cross_sheet, line.final_sheet):
+    for unit_score in round_.scores:
+        for sheet in (unit_score.self_sheet, unit_score.cross_sheet, unit_score.final_sheet):
             if sheet is not None:
                 current_hashes.add(sheet.sha256)
 

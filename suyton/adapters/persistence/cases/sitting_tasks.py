@@ -32,8 +32,8 @@ def derive_tasks_and_announce_tie(session: Session, sitting: Sitting, at: dateti
 
 
 def _identify_stored_tasks(session: Session, sitting: Sitting) -> set[object]:
-    rows = select(TaskRow.act, TaskRow.role, TaskRow.scope_id, TaskRow.account_id).filter_by(subject=sitting.chain)
-    return {*map(identify_task, session.execute(rows))}
+    query = select(TaskRow.act, TaskRow.role, TaskRow.scope_id, TaskRow.account_id).filter_by(subject=sitting.chain)
+    return {*map(identify_task, session.execute(query))}
 
 
 class SittingTasks(Queries):

@@ -30,8 +30,8 @@ def refresh_cited_grant_details(session: Session, change: Decision) -> Decision:
 
 
 def lock_unissued_grant_changes(session: Session, grant_id: str) -> Sequence[Decision]:
-    stages = STAGES_BEFORE_ISSUE
-    is_unissued = DecisionRow.stage.in_(stages)
+    unissued_stages = STAGES_BEFORE_ISSUE
+    is_unissued = DecisionRow.stage.in_(unissued_stages)
     query = select(DecisionRow.state).where(DecisionRow.refers_to == grant_id, is_unissued)
     return session.scalars(query.order_by(DecisionRow.id).with_for_update()).all()
 
@@ -49,12 +49,12 @@ def is_change_obsolete(session: Session, change: Decision) -> bool:
     grant = session.scalar(select(DecisionRow.state).filter_by(id=change.refers_to))
     is_recipient = NominationRow.id.in_([recipient.nomination_id for recipient in change.current_recipients])
     nominations = session.scalars(select(NominationRow.state).where(is_recipient)).all()
-    changes = list_changes_to_grants(session, change.refers_to)
+    all_grant_changes = list_changes_to_grants(session, change.refers_to)
 
     try:
-        grant_references.check_awards_changeable(change, changes, nominations)
+        grant_references.check_awards_changeable(change, all_grant_changes, nominations)
         if grant is not None and change.stage in SIGNED_STAGES:
-            grant_references.check_change_matches_grant(change, grant, changes)
+            grant_references.check_change_matches_grant(change, grant, all_grant_changes)
     except (AlreadyCancelled, DossierDestroyed, GrantChanged):
         return True
     return False
@@ -81,17 +81,17 @@ def check_correction_or_cancellation(session: Session, change: Decision, previou
     is_recipient = NominationRow.id.in_([recipient.nomination_id for recipient in change.current_recipients])
     cases_query = select(NominationRow.state).where(is_recipient).order_by(NominationRow.id)
     nominations = session.scalars(cases_query.with_for_update(key_share=True)).all()
-    changes = list_changes_to_grants(session, change.refers_to)
+    all_grant_changes = list_changes_to_grants(session, change.refers_to)
 
-    grant_references.check_awards_changeable(change, changes, nominations)
+    grant_references.check_awards_changeable(change, all_grant_changes, nominations)
     was_unsigned = previous_stage in {None, DecisionStage.IN_SIGNING}
     if grant and was_unsigned and change.kind is DecisionKind.CORRECT:
-        grant_references.check_correction_has_effect(change, grant, changes, for_every_recipient=is_new_draft)
+        grant_references.check_correction_has_effect(change, grant, all_grant_changes, for_every_recipient=is_new_draft)
 
     if grant is None or not is_advancing:
         return
     try:
-        grant_references.check_change_matches_grant(change, grant, changes)
+        grant_references.check_change_matches_grant(change, grant, all_grant_changes)
     except GrantChanged as error:
         if previous_stage is DecisionStage.IN_SIGNING:
             raise DocumentNotPrepared(title=change.title) from error
@@ -101,6 +101,6 @@ def check_correction_or_cancellation(session: Session, change: Decision, previou
 def check_undo_keeps_corrections(session: Session, before: Nomination, after: Nomination) -> None:
     """Refuse an undo that would restore a decision number or date that has since been corrected."""
     if after.is_closed and after.decision_id and not before.decision_id:
-        ids = {after.decision_id, after.recovery.decision_id if after.recovery else ""}
-        decisions = session.scalars(select(DecisionRow.state).where(DecisionRow.id.in_(ids)))
+        decision_ids = {after.decision_id, after.recovery.decision_id if after.recovery else ""}
+        decisions = session.scalars(select(DecisionRow.state).where(DecisionRow.id.in_(decision_ids)))
         grant_references.check_undo_keeps_current_number(after, decisions.all())

@@ -65,14 +65,16 @@ def assign_or_free_golden_numbers(session: Session, step: Step[Decision], before
         replace(recipient, golden_number=numbers_by_case_id.get(recipient.nomination_id, 0))
         for recipient in decision.recipients
     )
-    span = " - ".join(map(str, dict.fromkeys((numbers[0], numbers[-1]))))
-    entry = replace(step.entry, facts={**step.entry.facts, "golden_number": span})
+    number_range_text = " - ".join(map(str, dict.fromkeys((numbers[0], numbers[-1]))))
+    entry = replace(step.entry, facts={**step.entry.facts, "golden_number": number_range_text})
     return Step(replace(decision, recipients=recipients), entry)
 
 
 def peek_next_golden_number(session: Session, series: NumberSeries) -> int:
-    last = read_last_number_of_series(session, series)
-    return next(_iter_free_numbers(session, series, _find_last_number_including_legacy(session, series, last) + 1))
+    last_number = read_last_number_of_series(session, series)
+    return next(
+        _iter_free_numbers(session, series, _find_last_number_including_legacy(session, series, last_number) + 1)
+    )
 
 
 def _find_golden_book_series(decision: Decision | None) -> NumberSeries | None:
@@ -85,52 +87,59 @@ def _join_decision_nomination_ids(decision: Decision, nomination_id: str) -> str
     return f"{decision.id}:{nomination_id}"
 
 
-def _choose_golden_numbers(session: Session, series: NumberSeries, decision: Decision, last: int) -> Sequence[int]:
-    """Choose golden-book numbers, starting at the number that the clerk typed, or else after ``last``."""
+def _choose_golden_numbers(
+    session: Session, series: NumberSeries, decision: Decision, last_number: int
+) -> Sequence[int]:
+    """Choose golden-book numbers, starting at the number that the clerk typed, or else after ``last_number``."""
     typed_number = decision.current_recipients[0].golden_number
-    numbers = [*islice(_iter_free_numbers(session, series, typed_number or last + 1), decision.names)]
+    recipient_count = decision.names
+    numbers = [*islice(_iter_free_numbers(session, series, typed_number or last_number + 1), recipient_count)]
     if typed_number and numbers[0] != typed_number:
-        refusal: DomainError = NumberTaken(number=format_decision_number(typed_number, series.symbol))
-        refusal.concerns = ("golden_number",)
-        raise refusal
+        error: DomainError = NumberTaken(number=format_decision_number(typed_number, series.symbol))
+        error.concerns = ("golden_number",)
+        raise error
     return numbers
 
 
 def _choose_numbers_in_other_year(
-    session: Session, series: NumberSeries, decision: Decision, last: int
+    session: Session, series: NumberSeries, decision: Decision, last_number: int
 ) -> Sequence[int]:
-    """Reuse the certificates' old numbers if all are free and above ``last``; otherwise take the next free ones."""
+    """Reuse the certificates' old numbers if all are free and above ``last_number``; otherwise take the next free ones."""
     old_numbers = [
         recipient.golden_number or position for position, recipient in enumerate(decision.current_recipients, 1)
     ]
-    if min(old_numbers) > last and not _list_taken_numbers(session, series, last + 1).intersection(old_numbers):
+    if min(old_numbers) > last_number and not _list_taken_numbers(session, series, last_number + 1).intersection(
+        old_numbers
+    ):
         return old_numbers
-    return [*islice(_iter_free_numbers(session, series, last + 1), decision.names)]
+    recipient_count = decision.names
+    return [*islice(_iter_free_numbers(session, series, last_number + 1), recipient_count)]
 
 
-def _iter_free_numbers(session: Session, series: NumberSeries, first: int) -> Iterator[int]:
-    taken_numbers = _list_taken_numbers(session, series, first)
-    return (number for number in count(first) if number not in taken_numbers)
+def _iter_free_numbers(session: Session, series: NumberSeries, first_number: int) -> Iterator[int]:
+    taken_numbers = _list_taken_numbers(session, series, first_number)
+    return (number for number in count(first_number) if number not in taken_numbers)
 
 
-def _list_taken_numbers(session: Session, series: NumberSeries, first: int) -> set[int]:
+def _list_taken_numbers(session: Session, series: NumberSeries, first_number: int) -> set[int]:
     query = select(NumberGivenRow.number).filter_by(**asdict(series))
-    return {*session.scalars(query.where(NumberGivenRow.number >= first))}
+    return {*session.scalars(query.where(NumberGivenRow.number >= first_number))}
 
 
 def _lock_number_series(session: Session, series: NumberSeries) -> int:
     """Lock the series until the transaction ends, and return its last number."""
     insert_if_absent(session, DecisionNumberRow, **asdict(series), last=0)
-    locking = update(DecisionNumberRow).filter_by(**asdict(series))
-    locking = locking.values(last=DecisionNumberRow.last)
-    last = session.execute(locking.returning(DecisionNumberRow.last)).scalar_one()
-    return _find_last_number_including_legacy(session, series, last)
+    no_op_update = update(DecisionNumberRow).filter_by(**asdict(series))
+    no_op_update = no_op_update.values(last=DecisionNumberRow.last)
+    last_number = session.execute(no_op_update.returning(DecisionNumberRow.last)).scalar_one()
+    return _find_last_number_including_legacy(session, series, last_number)
 
 
-def _find_last_number_including_legacy(session: Session, series: NumberSeries, last: int) -> int:
-    """Return ``last``, or the highest golden-book number that an earlier version used without storing it.
+def _find_last_number_including_legacy(session: Session, series: NumberSeries, last_number: int) -> int:
+    """Return ``last_number``, or the highest golden-book number that an earlier version used without storing it.
 
     Earlier versions stored no number unless the clerk typed one, and such a decision's certificates count from 1.
+    A grant's ``names`` is its number of recipients.
     """
     table = DecisionRow
     is_in_year = table.dated_on.between(date(series.year, 1, 1), date(series.year, 12, 31))
@@ -139,12 +148,14 @@ def _find_last_number_including_legacy(session: Session, series: NumberSeries, l
         table.kind == DecisionKind.GRANT,
         table.stage.in_([stage for stage in DecisionStage if stage.has_number]),
         or_(is_in_year, table.dated_on.is_(None)),
-        table.names > last,
+        table.names > last_number,
     )
     unnumbered_grants = (
         grant for grant in session.scalars(longer_grants_query) if not grant.current_recipients[0].golden_number
     )
-    return max((grant.names for grant in unnumbered_grants if _find_golden_book_series(grant) == series), default=last)
+    return max(
+        (grant.names for grant in unnumbered_grants if _find_golden_book_series(grant) == series), default=last_number
+    )
 
 
 def _release_golden_numbers(session: Session, series: NumberSeries, decision: Decision) -> None:
@@ -155,11 +166,11 @@ def _release_golden_numbers(session: Session, series: NumberSeries, decision: De
     # Earlier versions entered a number under the nomination's id alone.
     case_ids = [recipient.nomination_id for recipient in decision.current_recipients]
     holder_ids = [*case_ids, *(_join_decision_nomination_ids(decision, case_id) for case_id in case_ids)]
-    is_held = NumberGivenRow.number.in_(numbers) & NumberGivenRow.decision_id.in_(holder_ids)
-    session.execute(delete(NumberGivenRow).filter_by(**asdict(series)).where(is_held))
+    belongs_to_decision = NumberGivenRow.number.in_(numbers) & NumberGivenRow.decision_id.in_(holder_ids)
+    session.execute(delete(NumberGivenRow).filter_by(**asdict(series)).where(belongs_to_decision))
     if last_number in numbers:
         _set_last_number(session, series, min(numbers) - 1)
 
 
-def _set_last_number(session: Session, series: NumberSeries, last: int) -> None:
-    session.execute(update(DecisionNumberRow).filter_by(**asdict(series)).values(last=last))
+def _set_last_number(session: Session, series: NumberSeries, last_number: int) -> None:
+    session.execute(update(DecisionNumberRow).filter_by(**asdict(series)).values(last=last_number))

@@ -45,19 +45,19 @@ def peek_next_number(session: Session, series: NumberSeries) -> int:
 
 def set_next_number_of_series(session: Session, series: NumberSeries, number: int) -> None:
     """Make ``number`` the next number of the series; raise NumberTaken if it was already assigned."""
-    key = asdict(series)
-    insert_if_absent(session, DecisionNumberRow, **key, last=0)
-    session.execute(update(DecisionNumberRow).filter_by(**key).values(last=number - 1))
+    series_key = asdict(series)
+    insert_if_absent(session, DecisionNumberRow, **series_key, last=0)
+    session.execute(update(DecisionNumberRow).filter_by(**series_key).values(last=number - 1))
     # Checked after the update, whose row lock keeps others from giving a number meanwhile.
-    if session.get(NumberGivenRow, (*key.values(), number)):
+    if session.get(NumberGivenRow, (*series_key.values(), number)):
         raise errors.NumberTaken(number=format_decision_number(number, series.symbol))
 
 
 def continue_series_from_highest(session: Session, series: NumberSeries, minimum: int = 0) -> None:
     """Continue the series from its highest number, since papers are often entered out of order."""
-    highest = select(func.max(NumberGivenRow.number)).filter_by(**asdict(series))
-    last = max(minimum, session.scalar(highest) or 0)
-    session.execute(update(DecisionNumberRow).filter_by(**asdict(series)).values(last=last))
+    highest_number_query = select(func.max(NumberGivenRow.number)).filter_by(**asdict(series))
+    last_number = max(minimum, session.scalar(highest_number_query) or 0)
+    session.execute(update(DecisionNumberRow).filter_by(**asdict(series)).values(last=last_number))
 
 
 def read_last_number_of_series(session: Session, series: NumberSeries) -> int:
@@ -65,25 +65,25 @@ def read_last_number_of_series(session: Session, series: NumberSeries) -> int:
     return session.scalar(query) or 0
 
 
-def allocate_number(session: Session, series: NumberSeries, holder_id: str, requested: int = 0) -> int:
+def allocate_number(session: Session, series: NumberSeries, holder_id: str, requested_number: int = 0) -> int:
     """Give ``holder_id`` the requested or next free number, unless it has one; raise NumberTaken.
 
     The series continues from that number, and a rollback frees it, so a failure leaves no gap.
     """
-    key = asdict(series)
-    insert_if_absent(session, DecisionNumberRow, **key, last=0)
-    update_series = update(DecisionNumberRow).filter_by(**key)
+    series_key = asdict(series)
+    insert_if_absent(session, DecisionNumberRow, **series_key, last=0)
+    update_series = update(DecisionNumberRow).filter_by(**series_key)
     # Write before reading, so that concurrent callers wait at the row lock.
     increment = update_series.values(last=DecisionNumberRow.last + 1).returning(DecisionNumberRow.last)
     next_number = session.execute(increment).scalar_one()
 
-    number = requested or next_number
-    while not insert_if_absent(session, NumberGivenRow, **key, number=number, decision_id=holder_id):
+    number = requested_number or next_number
+    while not insert_if_absent(session, NumberGivenRow, **series_key, number=number, decision_id=holder_id):
         holder_query = select(NumberGivenRow.number).filter_by(decision_id=holder_id)
         if (existing_number := session.scalar(holder_query)) is not None:
             number = existing_number
             break
-        if requested:
+        if requested_number:
             raise errors.NumberTaken(number=format_decision_number(number, series.symbol))
         number += 1
 

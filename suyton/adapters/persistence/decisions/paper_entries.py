@@ -65,9 +65,9 @@ class PaperEntries(Queries):
         with self._transactions.open_read_session() as session:
             return _list_prints(session, decision_id)
 
-    def check_annullable(self, issued: Decision) -> None:
+    def check_annullable(self, issued_decision: Decision) -> None:
         with self._transactions.open_read_session() as session:
-            _check_annullable(session, issued)
+            _check_annullable(session, issued_decision)
 
     def dry_run_paper_decision_step(self, step: Step[Decision]) -> Decision:
         """Return the decision as this step would leave it, running the same checks."""
@@ -80,10 +80,10 @@ class PaperEntries(Queries):
             return after
 
 
-def _check_annullable(session: Session, issued: Decision) -> None:
-    changes = list_changes_to_grants(session, issued.refers_to or issued.id)
-    others = (change for change in changes if change.id != issued.id)
-    check_entry_annullable(issued, list_decision_nominations(session, issued), others)
+def _check_annullable(session: Session, issued_decision: Decision) -> None:
+    changes = list_changes_to_grants(session, issued_decision.refers_to or issued_decision.id)
+    other_changes = (change for change in changes if change.id != issued_decision.id)
+    check_entry_annullable(issued_decision, list_decision_nominations(session, issued_decision), other_changes)
 
 
 def check_paper_entry_step(session: Session, step: Step[Decision], before: Decision) -> Step[Decision]:
@@ -159,8 +159,8 @@ def _note_if_drafted_after_signing(session: Session, step: Step[Decision]) -> St
     drafted_on = to_local_date(_read_time_of_draft(session, step.state))
     if drafted_on <= get_decision_date(step.state):
         return step
-    facts = {**step.entry.facts, DRAFTED_LATER_FACT: drafted_on.isoformat()}
-    return Step(step.state, replace(step.entry, facts=facts))
+    details = {**step.entry.facts, DRAFTED_LATER_FACT: drafted_on.isoformat()}
+    return Step(step.state, replace(step.entry, facts=details))
 
 
 def list_decision_nominations(session: Session, decision: Decision) -> Sequence[Nomination]:
@@ -184,10 +184,10 @@ def _check_not_entered_by_drafter(session: Session, step: Step[Decision]) -> Non
         .where(AppointmentRow.valid_from <= entry.at)
         .where(AppointmentRow.valid_to.is_(None) | (AppointmentRow.valid_to > entry.at))
     )
-    names = ", ".join(sorted(set(session.scalars(other_clerks_query))))
-    if not names:
-        raise DrafterCannotIssue(clerks=names, variant="no_other_clerk")
-    raise DrafterCannotIssue(clerks=names)
+    other_clerk_names = ", ".join(sorted(set(session.scalars(other_clerks_query))))
+    if not other_clerk_names:
+        raise DrafterCannotIssue(clerks=other_clerk_names, variant="no_other_clerk")
+    raise DrafterCannotIssue(clerks=other_clerk_names)
 
 
 def _check_against_printed_version(session: Session, step: Step[Decision], draft: Decision) -> Step[Decision]:
@@ -201,13 +201,13 @@ def _check_against_printed_version(session: Session, step: Step[Decision], draft
     # The sheet names the draft's signer, although another may have signed in their place.
     decision_as_drafted = replace(decision, signer_id=draft.signer_id, signer_name=draft.signer_name)
     printed_drafts.check_unchanged_since_print(printout, printed_drafts.extract_print_content(decision_as_drafted))
-    if assignment := session.get(AssignmentRow, decision.assignment_id):
-        printed_drafts.check_authority_at_print(from_row(assignment, Assignment), printout, decision)
+    if assignment_row := session.get(AssignmentRow, decision.assignment_id):
+        printed_drafts.check_authority_at_print(from_row(assignment_row, Assignment), printout, decision)
 
-    facts = {**step.entry.facts, "print_version": str(printout.version)}
-    if "total_vnd" in facts:
-        facts["total_vnd"] = str(decision.total_vnd)
-    return Step(replace(decision, print_version=printout.version), replace(step.entry, facts=facts))
+    details = {**step.entry.facts, "print_version": str(printout.version)}
+    if "total_vnd" in details:
+        details["total_vnd"] = str(decision.total_vnd)
+    return Step(replace(decision, print_version=printout.version), replace(step.entry, facts=details))
 
 
 def _update_prizes_for_new_date(session: Session, step: Step[Decision], before: Decision) -> Step[Decision]:
@@ -228,10 +228,10 @@ def _check_scan_not_reused(session: Session, decision_id: str, sha256: str) -> N
         .join(DecisionRow, DecisionRow.id == DecisionFileRow.decision_id)
         .where(DecisionFileRow.sha256 == sha256)
     )
-    for stage, decision in session.execute(query):
-        if stage is PaperStage.PREPARED:
+    for paper_stage, decision in session.execute(query):
+        if paper_stage is PaperStage.PREPARED:
             raise ScanIsDraft()
-        current_file = map_files_by_stage(decision)[stage]
+        current_file = map_files_by_stage(decision)[paper_stage]
         if decision.id != decision_id and current_file and current_file.sha256 == sha256:
             raise ScanTaken(number=decision.number or decision.title)
 

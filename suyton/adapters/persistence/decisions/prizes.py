@@ -24,19 +24,20 @@ class PrizeQueries(Queries):
     def sum_prizes(self, filters: NominationFilter) -> int:
         """Sum what `map_prizes` returns, without reading the names of a decision whose recipients all match."""
         table = choose_current_or_past_table(filters)
-        matches_per_decision = select(table.decision_id, func.count()).where(
-            *build_nomination_conditions(filters, table)
+        match_counts_query = select(table.decision_id, func.count()).where(*build_nomination_conditions(filters, table))
+        do_all_recipients_match = tuple_(DecisionRow.id, DecisionRow.names).in_(
+            match_counts_query.group_by(table.decision_id)
         )
-        is_whole = tuple_(DecisionRow.id, DecisionRow.names).in_(matches_per_decision.group_by(table.decision_id))
-        whole_decisions_sum = select(func.sum(DecisionRow.total_vnd)).where(
-            is_whole, *_build_readable_conditions(filters)
+        whole_decisions_sum_query = select(func.sum(DecisionRow.total_vnd)).where(
+            do_all_recipients_match, *_build_readable_conditions(filters)
         )
         with self._transactions.open_read_session() as session:
             other_prizes = _select_prizes(
-                session, filters, [~is_whole, *_build_readable_conditions(filters)]
+                session, filters, [~do_all_recipients_match, *_build_readable_conditions(filters)]
             ).subquery()
             return sum(
-                int(session.scalar(query) or 0) for query in (whole_decisions_sum, select(func.sum(other_prizes.c.vnd)))
+                int(session.scalar(query) or 0)
+                for query in (whole_decisions_sum_query, select(func.sum(other_prizes.c.vnd)))
             )
 
 
@@ -49,20 +50,24 @@ def _select_prizes(
 ) -> Select[str, int]:
     """Select each matching nomination's id and prize from the JSON of its decision."""
     table = choose_current_or_past_table(filters)
-    matching_cases = select(table.decision_id, table.id).where(*build_nomination_conditions(filters, table))
+    matching_cases_query = select(table.decision_id, table.id).where(*build_nomination_conditions(filters, table))
     # Materialised, so that the database unpacks only these decisions.
     recipient_lists = (
         select(DecisionRow.id, type_coerce(DecisionRow.state, JSON)["recipients"].label("recipients"))
-        .where(DecisionRow.id.in_(matching_cases.with_only_columns(table.decision_id)), *decision_conditions)
+        .where(DecisionRow.id.in_(matching_cases_query.with_only_columns(table.decision_id)), *decision_conditions)
         .cte()
         .prefix_with("MATERIALIZED")
     )
 
-    unpack = func.jsonb_array_elements if session.get_bind().dialect.name == "postgresql" else func.json_each
-    recipient = unpack(recipient_lists.c.recipients).table_valued(column("value", JSON), joins_implicitly=True).c.value
+    unpack_json_array = func.jsonb_array_elements if session.get_bind().dialect.name == "postgresql" else func.json_each
+    recipient = (
+        unpack_json_array(recipient_lists.c.recipients)
+        .table_valued(column("value", JSON), joins_implicitly=True)
+        .c.value
+    )
     nomination_id = recipient["nomination_id"].as_string()
     return (
         select(nomination_id, recipient["prize_vnd"].as_integer().label("vnd"))
         .select_from(recipient_lists)
-        .where(tuple_(recipient_lists.c.id, nomination_id).in_(matching_cases))
+        .where(tuple_(recipient_lists.c.id, nomination_id).in_(matching_cases_query))
     )

@@ -47,9 +47,9 @@ class ReadDrafts(Queries):
         )
         return {row.decision_id: OpenedPaper(row.words, row.is_left, row.sha256) for row in self._list_values(query)}
 
-    def _upsert_read_status(self, account_id: str, decision_id: str, **changed: object) -> None:
+    def _upsert_read_status(self, account_id: str, decision_id: str, **changed_columns: object) -> None:
         key = {"account_id": account_id, "decision_id": decision_id}
-        initial = {"words": "", "sha256": "", "is_left": False} | changed
+        initial_columns = {"words": "", "sha256": "", "is_left": False} | changed_columns
         with self._transactions.open_write_session() as session:
-            if not insert_if_absent(session, ReadDraftRow, **key, **initial):
-                session.execute(update(ReadDraftRow).filter_by(**key).values(**changed))
+            if not insert_if_absent(session, ReadDraftRow, **key, **initial_columns):
+                session.execute(update(ReadDraftRow).filter_by(**key).values(**changed_columns))

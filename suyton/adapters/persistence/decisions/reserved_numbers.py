@@ -36,9 +36,9 @@ def check_numbering_allowed(session: Session, decision: Decision) -> None:
         raise build_acts_lost_error(decision.chain)
 
 
-def check_lost_steps_repeated(session: Session, before: DecisionStage | None, decision: Decision) -> None:
+def check_lost_steps_repeated(session: Session, stage_before: DecisionStage | None, decision: Decision) -> None:
     """Raise StepMissing if an act that was lost in a database restore must be repeated before numbering or issue."""
-    match before, decision.stage:
+    match stage_before, decision.stage:
         case DecisionStage.SIGNED, DecisionStage.NUMBERED:
             role = decision.signer_role
             acts_by_tag = {SENT_BACK: DecisionAct.SEND_BACK}
@@ -54,33 +54,35 @@ def check_lost_steps_repeated(session: Session, before: DecisionStage | None, de
         select(func.max(EntryRow.at)).where(match_chains_and_tags([decision.chain], superseding_tags)).scalar_subquery()
     )
     lost_tags_query = select(LostActRow.tag).filter_by(chain=decision.chain).order_by(LostActRow.at)
-    if tag := session.scalar(
+    if lost_tag := session.scalar(
         lost_tags_query.where(LostActRow.tag.in_(acts_by_tag), LostActRow.at > superseded_at_query)
     ):
-        raise StepMissing(act=acts_by_tag[tag], role=role)
+        raise StepMissing(act=acts_by_tag[lost_tag], role=role)
 
 
-def reserve_numbers(session: Session, lost: Decision) -> None:
+def reserve_numbers(session: Session, lost_decision: Decision) -> None:
     """Reserve a lost decision's number and its golden-book numbers where they are free, and go on above them."""
-    holder_prefix = _name_holder(lost)
-    year = get_decision_date(lost).year
-    numbers = [(lost.symbol, _parse_number(lost), "")]
-    numbers += [
+    holder_prefix = _build_holder_prefix(lost_decision)
+    year = get_decision_date(lost_decision).year
+    symbols_numbers_and_case_ids = [
+        (lost_decision.symbol, _parse_number(lost_decision), "")
+    ]  # this number has no nomination
+    symbols_numbers_and_case_ids += [
         (GOLDEN_BOOK_SERIES, recipient.golden_number, recipient.nomination_id)
-        for recipient in lost.current_recipients
+        for recipient in lost_decision.current_recipients
         if recipient.golden_number
     ]
 
-    for symbol, number, nomination_id in numbers:
-        series = {"province_id": lost.province_id, "year": year, "symbol": symbol}
-        insert_if_absent(session, DecisionNumberRow, **series, last=0)
+    for symbol, number, nomination_id in symbols_numbers_and_case_ids:
+        series_key = {"province_id": lost_decision.province_id, "year": year, "symbol": symbol}
+        insert_if_absent(session, DecisionNumberRow, **series_key, last=0)
         session.execute(
-            update(DecisionNumberRow).filter_by(**series).where(DecisionNumberRow.last < number).values(last=number)
+            update(DecisionNumberRow).filter_by(**series_key).where(DecisionNumberRow.last < number).values(last=number)
         )
         insert_if_absent(
             session,
             NumberGivenRow,
-            **series,
+            **series_key,
             number=number,
             decision_id=f"{holder_prefix}{year}/{number}:{nomination_id}",
         )
@@ -90,7 +92,11 @@ def is_number_taken(session: Session, decision: Decision) -> bool:
     """Return whether another decision has this decision's number, or a reservation of it."""
     series = decision.province_id, get_decision_date(decision).year, decision.symbol
     row = session.get(NumberGivenRow, (*series, _parse_number(decision)))
-    return row is not None and row.decision_id != decision.id and not row.decision_id.startswith(_name_holder(decision))
+    return (
+        row is not None
+        and row.decision_id != decision.id
+        and not row.decision_id.startswith(_build_holder_prefix(decision))
+    )
 
 
 def find_reserved_number(session: Session, decision: Decision, year: int) -> int:
@@ -98,10 +104,10 @@ def find_reserved_number(session: Session, decision: Decision, year: int) -> int
     return next((row.number for row in _list_reservations(session, decision, year, decision.symbol)), 0)
 
 
-def take_reserved_number(session: Session, decision: Decision, year: int, requested: int) -> int:
+def take_reserved_number(session: Session, decision: Decision, year: int, requested_number: int) -> int:
     """End the decision's reservation and return its number; return 0 if the clerk has requested another."""
     for row in _list_reservations(session, decision, year, decision.symbol):
-        if requested in {0, row.number}:
+        if requested_number in {0, row.number}:
             _end_reservations(session, [row])
             return row.number
     return 0
@@ -110,7 +116,7 @@ def take_reserved_number(session: Session, decision: Decision, year: int, reques
 def take_reserved_golden_numbers(session: Session, decision: Decision, year: int) -> list[int]:
     """End the reservations of the decision's certificates and return their numbers, unless the clerk typed others."""
     reservations_highest_first = reversed(_list_reservations(session, decision, year, GOLDEN_BOOK_SERIES))
-    holder_prefix = _name_holder(decision)
+    holder_prefix = _build_holder_prefix(decision)
     # A reservation's `decision_id` is "<holder_prefix><year>/<number>:<nomination id>".
     # If a nomination has several reservations, the lowest number comes last and overwrites the others.
     reservations_by_nomination_id = {
@@ -123,11 +129,10 @@ def take_reserved_golden_numbers(session: Session, decision: Decision, year: int
         if recipient.nomination_id in reservations_by_nomination_id
     ]
 
-    # Every recipient needs a reservation. The first golden number is 0 unless the clerk typed one.
-    if len(reservations) < len(decision.current_recipients) or decision.current_recipients[0].golden_number not in {
-        0,
-        reservations[0].number,
-    }:
+    if len(reservations) < len(decision.current_recipients):
+        return []  # every recipient needs a reservation
+    typed_number = decision.current_recipients[0].golden_number  # 0 unless the clerk typed one
+    if typed_number not in {0, reservations[0].number}:
         return []
     _end_reservations(session, reservations)
     return [reservation.number for reservation in reservations]
@@ -135,7 +140,7 @@ def take_reserved_golden_numbers(session: Session, decision: Decision, year: int
 
 def _list_reservations(session: Session, decision: Decision, year: int, symbol: str) -> list[NumberGivenRow]:
     series = select(NumberGivenRow).filter_by(province_id=decision.province_id, year=year, symbol=symbol)
-    query = series.where(NumberGivenRow.decision_id.startswith(_name_holder(decision)))
+    query = series.where(NumberGivenRow.decision_id.startswith(_build_holder_prefix(decision)))
     return [*session.scalars(query.order_by(NumberGivenRow.number))]
 
 
@@ -145,7 +150,7 @@ def _end_reservations(session: Session, rows: list[NumberGivenRow]) -> None:
     session.flush()
 
 
-def _name_holder(decision: Decision) -> str:
+def _build_holder_prefix(decision: Decision) -> str:
     """Return the prefix of the `decision_id` of the decision's reservations."""
     recipients = " ".join(sorted(recipient.nomination_id for recipient in decision.current_recipients))
     return f"lost:{decision.kind.value}:{sha256(recipients.encode()).hexdigest()}:"

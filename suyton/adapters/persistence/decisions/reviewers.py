@@ -10,8 +10,8 @@ from suyton.domain.authority import Author, Role
 
 
 def is_body_listed(session: Session, province_id: str, body_id: str) -> bool:
-    papers = session.get(OwnPapersRow, province_id)
-    return papers is not None and body_id in papers.settings.reviewer_body_ids
+    settings_row = session.get(OwnPapersRow, province_id)
+    return settings_row is not None and body_id in settings_row.settings.reviewer_body_ids
 
 
 def read_reviewers(session: Session, province_id: str, body_id: str, at: datetime) -> list[Author]:

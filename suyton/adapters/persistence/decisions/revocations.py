@@ -5,8 +5,7 @@ from sqlalchemy import func, or_, select, update
 from suyton.adapters.persistence.audit.log import insert_if_absent
 from suyton.adapters.persistence.mapping import dataclass_to_columns
 from suyton.adapters.persistence.tables.organisation import OwnPapersRow
-from suyton.adapters.persistence.tables.signing import RevocationSourceRow as Row
-from suyton.adapters.persistence.tables.signing import SeenRevocationsRow
+from suyton.adapters.persistence.tables.signing import RevocationSourceRow, SeenRevocationsRow
 from suyton.adapters.persistence.transactions import Queries
 from suyton.domain.decision.certificate_revocation import RevocationSource, SeenRevocations
 
@@ -17,26 +16,33 @@ class SqlRevocationStore(Queries):
         return tuple(province_id for province_id, settings in rows if settings.fetches_revocations)
 
     def list_sources(self) -> tuple[RevocationSource, ...]:
-        query = select(Row).order_by(Row.authority, Row.kind, Row.subject, Row.id)
+        query = select(RevocationSourceRow).order_by(
+            RevocationSourceRow.authority, RevocationSourceRow.kind, RevocationSourceRow.subject, RevocationSourceRow.id
+        )
         return self._list_as_dataclasses(RevocationSource, query)
 
     def read_source_content(self, source_id: str) -> bytes:
-        return self._find_first_value(select(Row.content).where(Row.id == source_id)) or b""
+        return (
+            self._find_first_value(select(RevocationSourceRow.content).where(RevocationSourceRow.id == source_id))
+            or b""
+        )
 
     def save_fetched_content(self, source: RevocationSource, content: bytes) -> None:
-        columns = dataclass_to_columns(source, Row) | {"content": content}
+        columns = dataclass_to_columns(source, RevocationSourceRow) | {"content": content}
         # Another process may have stored a newer answer meanwhile.
-        is_not_newer = or_(Row.issued_at.is_(None), Row.issued_at <= source.issued_at)
+        is_not_newer = or_(RevocationSourceRow.issued_at.is_(None), RevocationSourceRow.issued_at <= source.issued_at)
         with self._transactions.open_write_session() as session:
-            if not insert_if_absent(session, Row, **columns):
-                session.execute(update(Row).where(Row.id == source.id, is_not_newer).values(columns))
+            if not insert_if_absent(session, RevocationSourceRow, **columns):
+                session.execute(
+                    update(RevocationSourceRow).where(RevocationSourceRow.id == source.id, is_not_newer).values(columns)
+                )
 
     def save_fetch_failure(self, source: RevocationSource) -> None:
-        update_source = update(Row).where(Row.id == source.id)
+        update_statement = update(RevocationSourceRow).where(RevocationSourceRow.id == source.id)
         with self._transactions.open_write_session() as session:
-            if not insert_if_absent(session, Row, **dataclass_to_columns(source, Row)):
+            if not insert_if_absent(session, RevocationSourceRow, **dataclass_to_columns(source, RevocationSourceRow)):
                 session.execute(
-                    update_source.values(
+                    update_statement.values(
                         tried_at=source.tried_at, failure=source.failure, http_status=source.http_status
                     )
                 )

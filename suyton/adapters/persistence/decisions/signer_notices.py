@@ -34,7 +34,7 @@ def build_signer_notices(before: Decision, step: Step[Decision]) -> Iterator[Not
         return
 
     decision = before if entry.tag == ENTRY_ANNULLED else after
-    facts = {
+    params = {
         "title": decision.title,
         "number": decision.number,
         "dated_on": decision.dated_on.isoformat() if decision.dated_on else "",
@@ -53,7 +53,7 @@ def build_signer_notices(before: Decision, step: Step[Decision]) -> Iterator[Not
             code=code,
             at=entry.at,
             account_id=account_id,
-            facts=facts,
+            facts=params,
         )
 
     code = _SIGNER_NOTICE_CODES[entry.tag]
@@ -61,8 +61,8 @@ def build_signer_notices(before: Decision, step: Step[Decision]) -> Iterator[Not
     if after.signer_id != entry.account_id:
         yield build_notice(code, after.signer_role, province_id, after.signer_id)
     if before.signer_id not in {after.signer_id, entry.account_id}:
-        former_code = code if entry.tag == ENTRY_ANNULLED else "other_signer_entered"
-        yield build_notice(former_code, before.signer_role, province_id, before.signer_id)
+        former_signer_code = code if entry.tag == ENTRY_ANNULLED else "other_signer_entered"
+        yield build_notice(former_signer_code, before.signer_role, province_id, before.signer_id)
     if entry.tag in _CLERK_NOTICE_TAGS and entry.role != Role.RECORDS_CLERK:
         yield build_notice(code, Role.RECORDS_CLERK, province_id)
     if entry.tag == ENTRY_ANNULLED:

@@ -84,9 +84,10 @@ def list_recipients_as_of(session: Session, decision: Decision, at: datetime) ->
     recipients = with_current_recipient_names(session, decision.recipients, day)
     if not decision.is_title:
         return recipients
-    deductions = map_prize_deductions(session, [decision], day)
+    deductions_by_case_id = map_prize_deductions(session, [decision], day)
     return tuple(
-        deduct_prize_already_paid(recipient, deductions.get(recipient.nomination_id, 0)) for recipient in recipients
+        deduct_prize_already_paid(recipient, deductions_by_case_id.get(recipient.nomination_id, 0))
+        for recipient in recipients
     )
 
 
@@ -111,7 +112,7 @@ def _check_hand_signer_was_assigned(session: Session, decision: Decision) -> Non
 def _assign_decision_number(session: Session, step: Step[Decision], year: int) -> Step[Decision]:
     """Give the decision its number; the audit entry names the numbers that were skipped."""
     decision = step.state
-    facts = dict(step.entry.facts)
+    details = dict(step.entry.facts)
     check_numbering_allowed(session, decision)
 
     series = NumberSeries(decision.province_id, year, decision.symbol)
@@ -128,11 +129,11 @@ def _assign_decision_number(session: Session, step: Step[Decision], year: int) -
     if decision.is_on_paper or reserved_number:
         continue_series_from_highest(session, series, last_number)
 
-    facts["number"] = format_decision_number(number, series.symbol)
+    details["number"] = format_decision_number(number, series.symbol)
     if requested_number > last_number + 1:
-        facts["passed_over"] = f"{last_number + 1} - {number - 1}"
-    after = replace(decision, number=facts["number"])
-    return Step(after, replace(step.entry, facts=facts))
+        details["passed_over"] = f"{last_number + 1} - {number - 1}"
+    numbered_decision = replace(decision, number=details["number"])
+    return Step(numbered_decision, replace(step.entry, facts=details))
 
 
 def _correct_decision_number(session: Session, step: Step[Decision]) -> Step[Decision]:
@@ -175,7 +176,9 @@ def find_assignment_on_day(session: Session, decision: Decision, day: date) -> A
 
 
 def with_current_recipient_names(session: Session, recipients: Sequence[Recipient], day: date) -> tuple[Recipient, ...]:
-    units = read_unit_histories(session)
+    unit_histories = read_unit_histories(session)
     is_listed = NominationRow.id.in_([recipient.nomination_id for recipient in recipients])
-    cases = {case.id: case for case in session.scalars(select(NominationRow.state).where(is_listed))}
-    return rename_recipients(recipients, cases, find_current_nominee_names(session, cases.values()), units, day)
+    cases_by_id = {case.id: case for case in session.scalars(select(NominationRow.state).where(is_listed))}
+    return rename_recipients(
+        recipients, cases_by_id, find_current_nominee_names(session, cases_by_id.values()), unit_histories, day
+    )

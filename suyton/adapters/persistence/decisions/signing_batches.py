@@ -68,8 +68,8 @@ class SigningBatches(Queries):
     def record_heartbeat(self, batch_id: str, at: datetime) -> bool:
         """Record a heartbeat of the batch's process, and return whether a stop was requested."""
         with self._transactions.open_write_session() as session:
-            beaten = _build_batch_update(batch_id).values(beat_at=at).returning(SigningBatchRow.stop_asked)
-            return session.execute(beaten).scalar_one()
+            statement = _build_batch_update(batch_id).values(beat_at=at).returning(SigningBatchRow.stop_asked)
+            return session.execute(statement).scalar_one()
 
     def request_stop(self, batch_id: str) -> None:
         """Ask the batch's process to start no further item. Harmless if repeated or too late."""
@@ -80,8 +80,8 @@ class SigningBatches(Queries):
     def record_batch_ended(self, batch_id: str, at: datetime) -> None:
         """Record that the batch has ended, keeping an earlier end time."""
         with self._transactions.open_write_session() as session:
-            still_open = _build_batch_update(batch_id).where(SigningBatchRow.ended_at.is_(None))
-            session.execute(still_open.values(beat_at=at, ended_at=at))
+            update_if_running = _build_batch_update(batch_id).where(SigningBatchRow.ended_at.is_(None))
+            session.execute(update_if_running.values(beat_at=at, ended_at=at))
 
 
 def _build_batch_update(batch_id: str) -> Update:
@@ -105,7 +105,7 @@ def _load_batches_with_items(session: Session, rows: Iterable[SigningBatchRow]) 
         .where(SigningBatchItemRow.batch_id.in_([row.id for row in rows]))
         .order_by(SigningBatchItemRow.position)
     )
-    items: dict[str, list[BatchItem]] = defaultdict(list)
+    items_by_batch_id: dict[str, list[BatchItem]] = defaultdict(list)
     for row in session.scalars(query):
-        items[row.batch_id].append(from_row(row, BatchItem))
-    return tuple(from_row(row, SigningBatch, items=tuple(items[row.id])) for row in rows)
+        items_by_batch_id[row.batch_id].append(from_row(row, BatchItem))
+    return tuple(from_row(row, SigningBatch, items=tuple(items_by_batch_id[row.id])) for row in rows)

@@ -50,11 +50,11 @@ class SqlCertificates(Queries):
             is_new_file = bool(file) and insert_if_absent(
                 session, CertificateFileRow, fingerprint=fingerprint, content=file
             )
-            if (row := session.get(CertificateRow, fingerprint)) is not None:
-                if is_new_file and row.holder == bound.holder and row.unbound_at is None:
+            if (existing_row := session.get(CertificateRow, fingerprint)) is not None:
+                if is_new_file and existing_row.holder == bound.holder and existing_row.unbound_at is None:
                     # The call only supplied the file of an existing binding, so it gets that binding's receipt.
                     return build_receipt(next(iter(read_chain_entries(session, chain))))
-                raise errors.CertificateTaken(subject=row.subject, holder=row.holder)
+                raise errors.CertificateTaken(subject=existing_row.subject, holder=existing_row.holder)
 
             session.add(_build_certificate_row(step.state))
             return append_audit_entry(session, head, step.entry, NO_FILTER_KEYS)
@@ -105,14 +105,14 @@ def _build_sorted_certificates(rows: Iterable[CertificateRow]) -> tuple[BoundCer
     return tuple(sorted(bindings, key=lambda binding: (binding.bound_at, binding.certificate.fingerprint)))
 
 
-def _build_certificate_row(bound: BoundCertificate) -> CertificateRow:
+def _build_certificate_row(bound_certificate: BoundCertificate) -> CertificateRow:
     return to_row(
-        bound.certificate,
+        bound_certificate.certificate,
         CertificateRow,
-        holder=bound.holder,
-        province_id=bound.province_id,
-        bound_at=bound.bound_at,
-        unbound_at=bound.unbound_at,
+        holder=bound_certificate.holder,
+        province_id=bound_certificate.province_id,
+        bound_at=bound_certificate.bound_at,
+        unbound_at=bound_certificate.unbound_at,
     )
 
 

@@ -21,30 +21,30 @@ class SigningSetup:
 
     province_id: str
     policy: SigningPolicy
-    holders: frozenset[str]
+    certificate_holder_ids: frozenset[str]
     """The accounts and the seal whose certificate is bound and not expired."""
 
     def get_signing_options(self, signer_id: str, drafted_at: datetime) -> AllowedSigningMethods:
         return replace(
             self.policy.get_allowed_methods(drafted_at),
-            signer_has_certificate=signer_id in self.holders,
-            seal_has_certificate=seal_holder_id(self.province_id) in self.holders,
+            signer_has_certificate=signer_id in self.certificate_holder_ids,
+            seal_has_certificate=seal_holder_id(self.province_id) in self.certificate_holder_ids,
         )
 
 
 def read_signing_setup(session: Session, at: datetime, province_id: str) -> SigningSetup:
     """Read the current mode and the certificates that are valid at ``at``, in one query."""
-    province = select(literal(province_id).label("id")).subquery()
+    province_subquery = select(literal(province_id).label("id")).subquery()
     is_valid = and_(
-        CertificateRow.province_id == province.c.id,
+        CertificateRow.province_id == province_subquery.c.id,
         CertificateRow.bound_at <= at,
         or_(CertificateRow.unbound_at.is_(None), CertificateRow.unbound_at > at),
         CertificateRow.valid_to > at,
     )
     rows = session.execute(
         select(OwnPapersRow.settings, CertificateRow.holder)
-        .select_from(province)
-        .outerjoin(OwnPapersRow, OwnPapersRow.province_id == province.c.id)
+        .select_from(province_subquery)
+        .outerjoin(OwnPapersRow, OwnPapersRow.province_id == province_subquery.c.id)
         .outerjoin(CertificateRow, is_valid)
     ).all()
     policy = rows[0].settings.signing if rows[0].settings else SigningPolicy()
@@ -59,11 +59,11 @@ def read_signing_options(session: Session, draft: Decision, at: datetime) -> All
 
 def read_past_signing_options(session: Session, draft: Decision, at: datetime) -> AllowedSigningMethods:
     """Return how a draft could be signed at ``at``, according to the audit log."""
-    choices = select(EntryRow.facts, EntryRow.at).where(
+    mode_changes_query = select(EntryRow.facts, EntryRow.at).where(
         EntryRow.chain == f"province:{draft.province_id}", EntryRow.tag == SIGNING_MODE_CHOSEN, EntryRow.at <= at
     )
     policy = SigningPolicy()
-    for facts, chosen_at in session.execute(choices.order_by(EntryRow.sequence)):
-        policy = policy.with_mode(SigningMode(facts["signing_mode"]), chosen_at)
+    for details, chosen_at in session.execute(mode_changes_query.order_by(EntryRow.sequence)):
+        policy = policy.with_mode(SigningMode(details["signing_mode"]), chosen_at)
     setup = replace(read_signing_setup(session, at, draft.province_id), policy=policy)
     return setup.get_signing_options(draft.signer_id, draft.stage_since)

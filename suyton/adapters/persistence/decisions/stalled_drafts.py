@@ -51,8 +51,10 @@ class UnsignedDrafts(Queries):
     def check_reviewing_body_listed(self, draft: Decision) -> None:
         """Raise ReviewingBodyUnlisted if the body that has the draft is off the province's list, and so reviews no more."""
         with self._transactions.open_read_session() as session:
-            if (step := draft.pending_review) and not is_body_listed(session, draft.province_id, step.body_id):
-                raise ReviewingBodyUnlisted(body=step.body_name)
+            if (review_step := draft.pending_review) and not is_body_listed(
+                session, draft.province_id, review_step.body_id
+            ):
+                raise ReviewingBodyUnlisted(body=review_step.body_name)
 
     def refresh_draft_tasks(self, at: datetime) -> None:
         """Update the tasks of unsigned drafts after a change in who can sign, or how.
@@ -65,16 +67,16 @@ class UnsignedDrafts(Queries):
         with self._transactions.open_read_session() as session:
             read_authority = cache(partial(_read_signer_authority, session, at))
             read_setup = cache(partial(read_signing_setup, session, at))
-            for task in session.scalars(select(TaskRow).where(TaskRow.act.in_(_DRAFT_TASK_ACTS))):
-                stored_acts_by_chain[task.subject].add(task.act)
-                signer_id = task.account_id
-                province_id = task.scope_id
+            for task_row in session.scalars(select(TaskRow).where(TaskRow.act.in_(_DRAFT_TASK_ACTS))):
+                stored_acts_by_chain[task_row.subject].add(task_row.act)
+                signer_id = task_row.account_id
+                province_id = task_row.scope_id
                 if (
-                    task.act in SIGNER_TASKS
-                    and read_authority(signer_id, task.role, province_id) is SignerAuthority.READY
+                    task_row.act in SIGNER_TASKS
+                    and read_authority(signer_id, task_row.role, province_id) is SignerAuthority.READY
                 ):
-                    methods = read_setup(province_id).get_signing_options(signer_id, task.since)
-                    expected_acts_by_chain[task.subject] = set(list_signing_task_names(methods))
+                    signing_methods = read_setup(province_id).get_signing_options(signer_id, task_row.since)
+                    expected_acts_by_chain[task_row.subject] = set(list_signing_task_names(signing_methods))
 
         for chain, stored_acts in stored_acts_by_chain.items():
             if stored_acts != expected_acts_by_chain.get(chain):
@@ -83,14 +85,14 @@ class UnsignedDrafts(Queries):
 
     def refresh_review_tasks(self, at: datetime) -> None:
         """Update the tasks of the drafts under review, after a change in who reviews."""
-        stored_tasks_by_chain: dict[str, set[tuple[str, str]]] = defaultdict(set)
+        stored_task_keys_by_chain: dict[str, set[tuple[str, str]]] = defaultdict(set)
         outdated_drafts = []
         with self._transactions.open_read_session() as session:
             for task in session.scalars(select(TaskRow).where(TaskRow.act.in_(_REVIEW_TASK_ACTS))):
-                stored_tasks_by_chain[task.subject].add((task.act, task.account_id))
-            for chain, stored_tasks in stored_tasks_by_chain.items():
+                stored_task_keys_by_chain[task.subject].add((task.act, task.account_id))
+            for chain, stored_task_keys in stored_task_keys_by_chain.items():
                 draft = session.get_one(DecisionRow, chain.removeprefix("decision:")).state
-                if stored_tasks != {(task.act, task.account_id) for task in _derive_tasks(session, draft, at)}:
+                if stored_task_keys != {(task.act, task.account_id) for task in _derive_tasks(session, draft, at)}:
                     outdated_drafts.append(draft)
 
         for draft in outdated_drafts:
@@ -140,11 +142,11 @@ def _update_tasks_of_one_decision(session: Session, decision: Decision, at: date
 def _derive_tasks(session: Session, decision: Decision, at: datetime) -> Sequence[Task]:
     if is_change_obsolete(session, decision):
         return list_obsolete_draft_tasks(decision)
-    if step := decision.pending_review:
-        return list_review_tasks(decision, read_reviewers(session, decision.province_id, step.body_id, at))
+    if review_step := decision.pending_review:
+        return list_review_tasks(decision, read_reviewers(session, decision.province_id, review_step.body_id, at))
     is_draft = decision.stage is DecisionStage.IN_SIGNING
-    methods = read_signing_options(session, decision, at) if is_draft else AllowedSigningMethods()
-    return list_open_tasks(decision, signing_methods=methods)
+    signing_methods = read_signing_options(session, decision, at) if is_draft else AllowedSigningMethods()
+    return list_open_tasks(decision, signing_methods=signing_methods)
 
 
 def _save_tasks_and_notify(session: Session, decision: Decision, tasks: Sequence[Task], at: datetime) -> None:
@@ -182,7 +184,7 @@ def make_signer_unable_notice(draft: Decision, at: datetime) -> Notice:
 
 def make_clerk_print_request_notice(draft: Decision, at: datetime) -> Notice:
     """Build the notice that asks the records clerk to print a draft; a new signer or clearance gives a new notice."""
-    until = draft.due_at.isoformat() if draft.due_at else ""
+    deadline_text = draft.due_at.isoformat() if draft.due_at else ""
     ready_since = max([draft.stage_since, *(clearance.at for clearance in draft.review.clearances)])
     return Notice(
         key=f"{draft.chain}:decision_to_print:{draft.signer_id}:{ready_since.timestamp()}",
@@ -191,5 +193,5 @@ def make_clerk_print_request_notice(draft: Decision, at: datetime) -> Notice:
         subject=draft.chain,
         code="decision_to_print",
         at=at,
-        facts={"title": draft.title, "signer": draft.signer_name, "until": until},
+        facts={"title": draft.title, "signer": draft.signer_name, "until": deadline_text},
     )

@@ -169,24 +169,24 @@ _SELECT_BLOC_BALLOT_CHAINS = select(literal("ballot:").concat(BallotRow.id)).whe
 
 def _match_sitting_and_decision_entries(case_condition: ColumnElement[bool]) -> ColumnElement[bool]:
     """Match the entries of these nominations' sittings and decisions, with their ballots and corrections."""
-    subject_id = func.substr(EntryRow.chain, func.length(EntryRow.noun) + 2)
-    owner_id = func.substr(BallotRow.owner, len("sitting:") + 1)
+    entry_case_id = func.substr(EntryRow.chain, func.length(EntryRow.noun) + 2)
+    ballot_sitting_id = func.substr(BallotRow.owner, len("sitting:") + 1)
     had_sitting = NominationRow.sitting_id > ""  # tells the planner that the index is worth using
-    joins = {
-        "sitting": [had_sitting, NominationRow.sitting_id == subject_id],
-        "ballot": [had_sitting, BallotRow.id == subject_id, NominationRow.sitting_id == owner_id],
+    join_conditions_by_type = {
+        "sitting": [had_sitting, NominationRow.sitting_id == entry_case_id],
+        "ballot": [had_sitting, BallotRow.id == entry_case_id, NominationRow.sitting_id == ballot_sitting_id],
         "decision": [
-            DecisionRow.id == subject_id,
+            DecisionRow.id == entry_case_id,
             NominationRow.decision_id == func.coalesce(func.nullif(DecisionRow.refers_to, ""), DecisionRow.id),
         ],
     }
     return or_(
         *(
             and_(
-                EntryRow.noun == noun,
-                select(NominationRow.id).where(case_condition, *join).correlate(EntryRow).exists(),
+                EntryRow.noun == case_type,
+                select(NominationRow.id).where(case_condition, *join_conditions).correlate(EntryRow).exists(),
             )
-            for noun, join in joins.items()
+            for case_type, join_conditions in join_conditions_by_type.items()
         )
     )
 
@@ -224,7 +224,7 @@ def _build_case_entry_conditions(filters: HistoryFilter) -> list[ColumnElement[b
         case_conditions += build_visibility_conditions(filters.visible_to or EVERYTHING)
         is_of_unit = EntryRow.unit_id.in_(select(NominationRow.unit_id).where(*case_conditions))
 
-    id_columns = {
+    id_columns_by_type = {
         "nomination": NominationRow.id,
         "round": NominationRow.round_id,
         "sitting": NominationRow.sitting_id,
@@ -233,7 +233,7 @@ def _build_case_entry_conditions(filters: HistoryFilter) -> list[ColumnElement[b
     chains_query = union(
         *(
             select(literal(f"{case_type}:").concat(column)).where(*case_conditions)
-            for case_type, column in id_columns.items()
+            for case_type, column in id_columns_by_type.items()
         )
     )
     is_of_cases: ColumnElement[bool] = EntryRow.chain.in_(chains_query)

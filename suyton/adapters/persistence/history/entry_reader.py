@@ -48,11 +48,11 @@ class EntryReader:
 
     session: Session
     visibility: Visibility
-    given: list[SealedEntry] = field(default_factory=list)
+    returned_entries: list[SealedEntry] = field(default_factory=list)
 
     def build_entries(self, rows: Iterable[EntryRow]) -> tuple[SealedEntry, ...]:
         entries = _build_entries_for_reader(self.session, self.visibility, rows)
-        self.given.extend(entries)
+        self.returned_entries.extend(entries)
         return entries
 
 
@@ -61,7 +61,7 @@ def open_entry_reader(transactions: Transactions, visibility: Visibility) -> Ite
     """Open a read session for audit entries, and afterwards log the reader of any disciplinary measure in them."""
     with transactions.open_read_session() as session:
         yield (reader := EntryReader(session, visibility))
-    log_discipline_reads(transactions, visibility, (sealed_entry.entry for sealed_entry in reader.given))
+    log_discipline_reads(transactions, visibility, (sealed_entry.entry for sealed_entry in reader.returned_entries))
 
 
 def log_discipline_reads(transactions: Transactions, visibility: Visibility, entries: Iterable[Entry]) -> None:
@@ -92,9 +92,9 @@ def _build_entries_for_reader(
 
     entries_by_chain: defaultdict[str, list[Entry]] = defaultdict(list)
     chairs_by_chain: dict[str, Seat | None] = {}
-    signer_ids: defaultdict[str, str] = defaultdict(str)
+    signer_ids_by_chain: defaultdict[str, str] = defaultdict(str)
     for row, sitting_state, signer_id in session.execute(query):
-        signer_ids[row.chain] = signer_id or signer_ids[row.chain]
+        signer_ids_by_chain[row.chain] = signer_id or signer_ids_by_chain[row.chain]
         entries_by_chain[row.chain].append(chained_entry_from_row(row).entry)
         if sitting_state is not None:
             chairs_by_chain[row.chain] = sitting_state.presiding
@@ -103,7 +103,7 @@ def _build_entries_for_reader(
         entry = sealed_entry.entry
         causing_chain = find_causing_chain_id(sealed_entry.entry)
         if entry.tag in SIGNATURE_TAGS:
-            signature = read_recorded_signature(entry, entries_by_chain[entry.chain], signer_ids[entry.chain])
+            signature = read_recorded_signature(entry, entries_by_chain[entry.chain], signer_ids_by_chain[entry.chain])
             return replace(sealed_entry, signature=signature)
         if not causing_chain:
             return sealed_entry
@@ -113,9 +113,11 @@ def _build_entries_for_reader(
                 entry,
                 entries_by_chain[causing_chain],
                 chairs_by_chain.get(causing_chain),
-                signer_ids[causing_chain],
+                signer_ids_by_chain[causing_chain],
             ),
-            signature=find_causing_signature(entry, entries_by_chain[causing_chain], signer_ids[causing_chain]),
+            signature=find_causing_signature(
+                entry, entries_by_chain[causing_chain], signer_ids_by_chain[causing_chain]
+            ),
         )
 
     return tuple(map(add_cause_and_signature, entries))
@@ -132,8 +134,8 @@ def _redact_entries_for_reader(
         sealed_entry = chained_entry_from_row(row)
         if row.chain in other_province_chains:
             return redact_decision_entry(sealed_entry)
-        is_central = visibility.everything or visibility.is_provincial_staff
-        if row.facts.get("fact_kind") == FactKind.DISCIPLINE and not is_central:
+        is_provincial_reader = visibility.everything or visibility.is_provincial_staff
+        if row.facts.get("fact_kind") == FactKind.DISCIPLINE and not is_provincial_reader:
             return redact_entry_for_other_units(sealed_entry)  # A unit sees discipline on the subject's record instead.
         if row.noun != "nomination" or visibility.everything:
             return sealed_entry
@@ -148,11 +150,15 @@ def _redact_entries_for_reader(
 
 def _find_verdicts_on_hidden_records(session: Session, visibility: Visibility, rows: Iterable[EntryRow]) -> set[str]:
     """Find the chains of the appraised nominations whose nominee's record is kept by a unit hidden from the reader."""
-    ids = {row.chain.removeprefix("nomination:") for row in rows if row.noun == "nomination" and "verdict" in row.facts}
-    if not ids or visibility.everything or visibility.is_provincial_staff:
+    appraised_ids = {
+        row.chain.removeprefix("nomination:") for row in rows if row.noun == "nomination" and "verdict" in row.facts
+    }
+    if not appraised_ids or visibility.everything or visibility.is_provincial_staff:
         return set()
     home_unit_id = NominationRow.state["home_unit_id"].as_string()
-    query = select(NominationRow.id).where(NominationRow.id.in_(ids), home_unit_id.not_in(("", *visibility.unit_ids)))
+    query = select(NominationRow.id).where(
+        NominationRow.id.in_(appraised_ids), home_unit_id.not_in(("", *visibility.unit_ids))
+    )
     return {f"nomination:{nomination_id}" for nomination_id in session.scalars(query)}
 
 
@@ -160,8 +166,8 @@ def _find_other_province_decisions(session: Session, visibility: Visibility, row
     chains = {row.chain for row in rows if row.noun == "decision" and not visibility.everything}
     if not (chains and visibility.province_ids):
         return chains
-    own_decision_ids = select(DecisionRow.id).where(
+    readable_ids_query = select(DecisionRow.id).where(
         DecisionRow.id.in_([chain.removeprefix("decision:") for chain in chains]),
         DecisionRow.province_id.in_(visibility.province_ids),
     )
-    return chains - {f"decision:{decision_id}" for decision_id in session.scalars(own_decision_ids)}
+    return chains - {f"decision:{decision_id}" for decision_id in session.scalars(readable_ids_query)}

@@ -40,12 +40,14 @@ def build_unredacted_condition(visibility: Visibility) -> ColumnElement[bool]:
 
 def build_visible_entry_condition(visibility: Visibility, *, include_issued: bool) -> ColumnElement[bool]:
     """Build the reader's visibility condition; ``include_issued`` adds issued decisions, which all may see."""
-    decisions = select(literal("decision:").concat(DecisionRow.id)).where(DecisionRow.stage == DecisionStage.ISSUED)
+    issued_chains_query = select(literal("decision:").concat(DecisionRow.id)).where(
+        DecisionRow.stage == DecisionStage.ISSUED
+    )
     return or_(
         EntryRow.unit_id.in_(visibility.unit_ids),
         *([_build_round_entry_condition(visibility.round_ids)] if visibility.round_ids else []),
         *([_build_provincial_entry_filter(visibility)] if visibility.province_ids else []),
-        *([EntryRow.chain.in_(decisions)] if include_issued else []),
+        *([EntryRow.chain.in_(issued_chains_query)] if include_issued else []),
     )
 
 
@@ -69,13 +71,13 @@ def _build_provincial_entry_filter(visibility: Visibility) -> ColumnElement[bool
 def select_provincial_chains(visibility: Visibility) -> CompoundSelect[tuple[str]]:
     """Select the ids of the audit chains of the reader's provinces that belong to no unit or bloc."""
     tables_by_type = STATE_ROWS | {"assignment": AssignmentRow}
-    standing_bodies = select(ProvinceRow.standing_body_id).where(ProvinceRow.id.in_(visibility.province_ids))
-    entry = aliased(EntryRow)
-    account_entry_conditions = entry.noun == "account", entry.scope_id.in_(visibility.province_ids)
-    chains = [
-        select(literal(f"{subject_type}:").concat(row.id)).where(row.province_id.in_(visibility.province_ids))
-        for subject_type, row in tables_by_type.items()
-        if subject_type not in {"nomination", "round"}
+    standing_body_ids_query = select(ProvinceRow.standing_body_id).where(ProvinceRow.id.in_(visibility.province_ids))
+    entry_table = aliased(EntryRow)
+    account_entry_conditions = entry_table.noun == "account", entry_table.scope_id.in_(visibility.province_ids)
+    chain_queries = [
+        select(literal(f"{case_type}:").concat(table.id)).where(table.province_id.in_(visibility.province_ids))
+        for case_type, table in tables_by_type.items()
+        if case_type not in {"nomination", "round"}
     ]
     certificate_chains = select(literal("certificate:").concat(CertificateRow.fingerprint))
     council_ballot_chains = select(literal("ballot:").concat(BallotRow.id)).join(
@@ -83,11 +85,13 @@ def select_provincial_chains(visibility: Visibility) -> CompoundSelect[tuple[str
     )
 
     return union(
-        *chains,
+        *chain_queries,
         certificate_chains.where(CertificateRow.province_id.in_(visibility.province_ids)),
         council_ballot_chains.where(SittingRow.province_id.in_(visibility.province_ids)),
         select(literal("province:").concat(ProvinceRow.id)).where(ProvinceRow.id.in_(visibility.province_ids)),
         select(literal("account:").concat(select_visible_account_ids(visibility).subquery().c.account_id)),
-        select(entry.chain).where(*account_entry_conditions),
-        select(entry.chain).where(entry.noun == "casework", entry.scope_id.in_(standing_bodies)),
+        select(entry_table.chain).where(*account_entry_conditions),
+        select(entry_table.chain).where(
+            entry_table.noun == "casework", entry_table.scope_id.in_(standing_body_ids_query)
+        ),
     )

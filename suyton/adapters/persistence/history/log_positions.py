@@ -60,8 +60,8 @@ class PublicPositions:
 
     @classmethod
     def load_from_database(cls, session: Session) -> Self:
-        rows = select(RestoreRow.place, RestoreRow.skipped).order_by(RestoreRow.place.desc())
-        return cls(tuple((position, skip_count) for position, skip_count in session.execute(rows)))
+        query = select(RestoreRow.place, RestoreRow.skipped).order_by(RestoreRow.place.desc())
+        return cls(tuple((position, skip_count) for position, skip_count in session.execute(query)))
 
     def to_public_position(self, position: int) -> int:
         return position + next(
@@ -80,15 +80,17 @@ class PublicPositions:
         return public_position
 
 
-def skip_published_positions(session: Session, copied_at: datetime, last_published: int | None = None) -> None:
-    """Skip the public positions up to ``last_published``, or all that can have been used since ``copied_at``."""
-    last = session.scalar(LAST_POSITION) or 0
-    next_public = PublicPositions.load_from_database(session).to_public_position(last + 1)
-    if last_published is None:
-        since = datetime.now(UTC) - copied_at
-        last_published = next_public + MAX_ENTRIES_PER_SECOND * max(1, int(since.total_seconds()))
-    if last_published >= next_public:
-        session.merge(RestoreRow(place=last, skipped=last_published - last))
+def skip_published_positions(session: Session, copied_at: datetime, last_published_position: int | None = None) -> None:
+    """Skip the public positions up to ``last_published_position``, or all that can have been used since ``copied_at``."""
+    last_position = session.scalar(LAST_POSITION) or 0
+    next_public_position = PublicPositions.load_from_database(session).to_public_position(last_position + 1)
+    if last_published_position is None:
+        time_since_copy = datetime.now(UTC) - copied_at
+        last_published_position = next_public_position + MAX_ENTRIES_PER_SECOND * max(
+            1, int(time_since_copy.total_seconds())
+        )
+    if last_published_position >= next_public_position:
+        session.merge(RestoreRow(place=last_position, skipped=last_published_position - last_position))
 
 
 @dataclass(frozen=True)
@@ -96,7 +98,7 @@ class OrderedEntry:
     """The summary of an audit entry that event consumers receive."""
 
     place: int
-    """The public position."""
+    """The public position in the audit log."""
     tag: str
     at: datetime
     chain: str
@@ -106,8 +108,8 @@ class OrderedEntry:
 class OrderedEntries:
     """The entries that a reader may see in a range, and the position at which it ends."""
 
-    lines: tuple[OrderedEntry, ...]
-    reached: int
+    entries: tuple[OrderedEntry, ...]
+    end_position: int
 
 
 class AuditLogOrder(Queries):
@@ -120,9 +122,9 @@ class AuditLogOrder(Queries):
         return self._find_first_value(LAST_POSITION) or 0
 
     def get_last_public_position(self) -> int:
-        last = self.assign_and_get_last_position()
+        last_position = self.assign_and_get_last_position()
         with self._transactions.open_read_session() as session:
-            return PublicPositions.load_from_database(session).to_public_position(last)
+            return PublicPositions.load_from_database(session).to_public_position(last_position)
 
     def skip_positions_after_restore(self, last_published: int | None = None) -> None:
         """Skip the public positions that were used before a restore, up to ``last_published`` or a safe estimate."""
@@ -139,8 +141,8 @@ class AuditLogOrder(Queries):
             last_position = session.scalar(LAST_POSITION) or 0
             unassigned_ids: Iterable[int] = session.scalars(_SELECT_UNASSIGNED)
             assignments = [
-                {"of_entry": entry, "given": position}
-                for position, entry in enumerate(unassigned_ids, start=last_position + 1)
+                {"of_entry": entry_id, "given": position}
+                for position, entry_id in enumerate(unassigned_ids, start=last_position + 1)
             ]
             if assignments:
                 session.connection().execute(_ASSIGN_POSITION, assignments)
@@ -154,7 +156,10 @@ class AuditLogOrder(Queries):
             .order_by(AuditPositionRow.place)
             .limit(limit)
         )
-        return tuple(PositionedEntry(number, chained_entry_from_row(row)) for number, row in self._list_rows(query))
+        return tuple(
+            PositionedEntry(entry_position, chained_entry_from_row(row))
+            for entry_position, row in self._list_rows(query)
+        )
 
     def list_visible_entries_after(self, position: int, filters: HistoryFilter, limit: int) -> OrderedEntries:
         """List the next visible, matching entries after a public position.
@@ -164,8 +169,8 @@ class AuditLogOrder(Queries):
         """
         last_position = self.assign_and_get_last_position()
         with self._transactions.open_read_session() as session:
-            positions = PublicPositions.load_from_database(session)
-        start_position = positions.to_internal_position(position)
+            public_positions = PublicPositions.load_from_database(session)
+        start_position = public_positions.to_internal_position(position)
         if start_position > last_position:
             raise Unknown(noun="event", id=str(position))
 
@@ -179,39 +184,39 @@ class AuditLogOrder(Queries):
             .limit(limit)
         )
         entries = tuple(
-            OrderedEntry(positions.to_public_position(internal_position), tag, at, chain)
+            OrderedEntry(public_positions.to_public_position(internal_position), tag, at, chain)
             for internal_position, tag, at, chain in self._list_rows(query)
         )
 
         if len(entries) == limit:
-            return OrderedEntries(entries, entries[-1].place)
-        return OrderedEntries(entries, positions.to_public_position(end_position))
+            return OrderedEntries(entries, end_position=entries[-1].place)
+        return OrderedEntries(entries, end_position=public_positions.to_public_position(end_position))
 
     def build_events(self, entries: Sequence[OrderedEntry], public_url: str) -> tuple[Event, ...]:
-        """Build the events of these entries, adding the stage that each act led to."""
+        """Build the events of these entries, adding the stage that each act led to. ``place`` is a public position."""
         if not entries:
             return ()
         with self._transactions.open_read_session() as session:
-            positions = PublicPositions.load_from_database(session)
-            internal_positions = [positions.to_internal_position(entry.place) for entry in entries]
+            public_positions = PublicPositions.load_from_database(session)
+            internal_positions = [public_positions.to_internal_position(entry.place) for entry in entries]
             query = select(_POSITION, EntryRow.stage_to).join(EntryRow, EntryRow.id == AuditPositionRow.entry_id)
-            stages = dict(session.execute(query.where(_POSITION.in_(internal_positions))).all())
+            stages_by_position = dict(session.execute(query.where(_POSITION.in_(internal_positions))).all())
 
         def build_event(entry: OrderedEntry, stage: str) -> Event:
             is_closed = stage in CLOSED_STAGES if entry.chain.startswith("nomination:") else None
-            link = f"{public_url}/api/v1/events/{entry.place}"
+            event_url = f"{public_url}/api/v1/events/{entry.place}"
             return Event(
                 place=entry.place,
                 type=entry.tag,
                 timestamp=entry.at,
                 case=entry.chain,
-                link=link,
+                link=event_url,
                 stage=stage,
                 is_closed=is_closed,
             )
 
         return tuple(
-            build_event(entry, stages.get(position, ""))
+            build_event(entry, stages_by_position.get(position, ""))
             for entry, position in zip(entries, internal_positions, strict=True)
         )
 

@@ -43,12 +43,14 @@ def _find_self_granted_roles(session: Session) -> Iterator[Violation]:
     table = EntryRow
     is_own_chain = table.chain == account_chain_id("") + table.account_id
     author_columns = table.account_id, _IN_PLACE_OF
-    own_assignment_chains = select("assignment:" + AssignmentRow.id).where(AssignmentRow.signer_id.in_(author_columns))
+    authors_assignments_query = select("assignment:" + AssignmentRow.id).where(
+        AssignmentRow.signer_id.in_(author_columns)
+    )
     query = select(table.chain, table.sequence, *author_columns).where(
         or_(
             and_(table.tag == APPOINTED_TAG, is_own_chain),
             and_(table.tag == ABSENCE_TAG, table.facts["substitute"].as_string() == table.account_id),
-            and_(table.tag == signing_assignments.ENTERED, table.chain.in_(own_assignment_chains.correlate(table))),
+            and_(table.tag == signing_assignments.ENTERED, table.chain.in_(authors_assignments_query.correlate(table))),
         )
     )
 
@@ -60,18 +62,22 @@ def _find_self_granted_roles(session: Session) -> Iterator[Violation]:
 
 def _find_admins_as_substitutes(session: Session, now: datetime) -> Iterator[Violation]:
     table = AppointmentRow
-    role_holders = select(table.account_id).where(or_(table.valid_to.is_(None), table.valid_to > now))
-    administrators = role_holders.where(table.role == Role.ADMINISTRATOR).correlate(None)
-    query = role_holders.where(table.in_place_of != "", table.account_id.in_(administrators))
+    role_holders_query = select(table.account_id).where(or_(table.valid_to.is_(None), table.valid_to > now))
+    administrators_query = role_holders_query.where(table.role == Role.ADMINISTRATOR).correlate(None)
+    query = role_holders_query.where(table.in_place_of != "", table.account_id.in_(administrators_query))
     for account_id, absentee_id in sorted(session.execute(query.add_columns(table.in_place_of))):
         detail = f"the administrator {account_id} is its substitute"
         yield Violation(Invariant.TWO_ACCOUNTS, account_chain_id(absentee_id), detail, remedies.REVIEW_ROLE)
 
 
 def _find_substitutes_as_second_person(session: Session) -> Iterator[Violation]:
-    is_step = EntryRow.tag.in_({*actors.FIRST_STEPS, *actors.FIRST_STEPS.values()})
-    with_substitute = select(EntryRow.chain).where(is_step, _IN_PLACE_OF != "").correlate(None)
-    rows = session.scalars(select(EntryRow).where(is_step, EntryRow.chain.in_(with_substitute)).order_by(EntryRow.id))
+    is_two_person_act = EntryRow.tag.in_({*actors.FIRST_STEPS, *actors.FIRST_STEPS.values()})
+    chains_with_substitute_query = select(EntryRow.chain).where(is_two_person_act, _IN_PLACE_OF != "").correlate(None)
+    rows = session.scalars(
+        select(EntryRow)
+        .where(is_two_person_act, EntryRow.chain.in_(chains_with_substitute_query))
+        .order_by(EntryRow.id)
+    )
     return actors.verify_two_person_rules(from_row(row, Entry) for row in rows)
 
 
@@ -87,10 +93,10 @@ def _find_drafts_by_signers_substitute(session: Session) -> Iterator[Violation]:
         yield Violation(Invariant.TWO_ACCOUNTS, chain, detail, remedies.REVIEW)
 
 
-def find_parent_acts(session: Session, *where: ColumnElement[bool]) -> list[ParentAct]:
+def find_parent_acts(session: Session, *conditions: ColumnElement[bool]) -> list[ParentAct]:
     """Find the matching audit entries made by a parent unit's officer, even those that do not record the parent."""
-    changes = _read_unit_changes(session)
-    if not any(change.tag == PARENT_SET for change in changes):
+    unit_changes = _read_unit_changes(session)
+    if not any(change.tag == PARENT_SET for change in unit_changes):
         return []
 
     table = EntryRow
@@ -103,12 +109,14 @@ def find_parent_acts(session: Session, *where: ColumnElement[bool]) -> list[Pare
     )
     query = select(table.id, table.chain, table.sequence, table.account_id, table.at, table.scope_id).where(
         table.role == Role.UNIT_OFFICER,
-        table.id > min(change.id for change in changes if change.tag == PARENT_SET),
+        table.id > min(change.id for change in unit_changes if change.tag == PARENT_SET),
         ~own_appointment_query.exists(),
-        *where,
+        *conditions,
     )
-    acts = [OfficerAct(*columns) for columns in session.execute(query.order_by(table.id))]
-    return [*actors.list_parent_acts(read_unit_histories(session), changes, _read_appointments(session), acts)]
+    officer_acts = [OfficerAct(*columns) for columns in session.execute(query.order_by(table.id))]
+    return [
+        *actors.list_parent_acts(read_unit_histories(session), unit_changes, _read_appointments(session), officer_acts)
+    ]
 
 
 def _find_unauthorised_parent_acts(session: Session) -> Iterator[Violation]:
@@ -119,16 +127,16 @@ def _find_unauthorised_parent_acts(session: Session) -> Iterator[Violation]:
     rounds_query = select("nomination:" + NominationRow.id, "round:" + NominationRow.round_id).where(
         NominationRow.round_id != "", NominationRow.unit_id.in_({parent_act.act.unit_id for parent_act in parent_acts})
     )
-    round_chains = dict(session.execute(rounds_query).all())
-    chains = {round_chains.get(parent_act.act.chain, parent_act.act.chain) for parent_act in parent_acts}
+    round_chains_by_nomination = dict(session.execute(rounds_query).all())
+    chains = {round_chains_by_nomination.get(parent_act.act.chain, parent_act.act.chain) for parent_act in parent_acts}
     round_ids = [chain.removeprefix("round:") for chain in chains if chain.startswith("round:")]
     rounds = session.scalars(select(RoundRow.state).where(RoundRow.id.in_(round_ids)))
-    member_ids_by_chain = {round_.chain: [line.unit_id for line in round_.scores] for round_ in rounds}
+    member_ids_by_chain = {round_.chain: [unit_score.unit_id for unit_score in round_.scores] for round_ in rounds}
 
     for parent_act in parent_acts:
         chain = parent_act.act.chain
         yield from actors.verify_parent_act_authorised(
-            parent_act, member_ids_by_chain.get(round_chains.get(chain, chain), ())
+            parent_act, member_ids_by_chain.get(round_chains_by_nomination.get(chain, chain), ())
         )
 
 
@@ -137,35 +145,35 @@ def _read_unit_changes(session: Session) -> Sequence[UnitChange]:
     table = EntryRow
     changes = list[UnitChange]()
     query = select(table.id, table.chain, table.tag, table.account_id, table.at, table.facts)
-    for entry_id, chain, tag, account_id, at, facts in session.execute(
+    for entry_id, chain, tag, account_id, at, details in session.execute(
         query.where(table.tag.in_((PARENT_SET, MERGED, RESPELLED, TAKEN_BACK))).order_by(table.id)
     ):
         if tag == RESPELLED:
-            former_name = facts["former_name"]
-            new_name = facts["new_name"]
+            former_name = details["former_name"]
+            new_name = details["new_name"]
             changes = [
                 replace(change, parent_name=new_name) if change.parent_name == former_name else change
                 for change in changes
             ]
-        elif tag != TAKEN_BACK or facts["taken_back"] == UnitAct.MERGE:
+        elif tag != TAKEN_BACK or details["taken_back"] == UnitAct.MERGE:
             change = UnitChange(
                 id=entry_id,
                 unit_id=parse_chain(chain).id,
                 tag=tag,
                 account_id=account_id,
                 at=at,
-                parent_name=facts.get(PARENT_NAME_FACT, ""),
+                parent_name=details.get(PARENT_NAME_FACT, ""),
             )
             if tag == MERGED:
-                day = date.fromisoformat(facts["effective_on"])
-                change = replace(change, ending=UnitEnding(day, facts["decision_number"], facts["successor"]))
+                day = date.fromisoformat(details["effective_on"])
+                change = replace(change, ending=UnitEnding(day, details["decision_number"], details["successor"]))
             changes.append(change)
     return changes
 
 
 def _read_appointments(session: Session) -> Appointments:
     query = select(AppointmentRow.account_id, bundle_columns(Appointment, AppointmentRow))
-    appointments = defaultdict(list)
+    appointments_by_account_id = defaultdict(list)
     for account_id, columns in session.execute(query.where(AppointmentRow.role.in_(UNIT_LEVEL_ROLES))):
-        appointments[account_id].append(Appointment(*columns))
-    return appointments
+        appointments_by_account_id[account_id].append(Appointment(*columns))
+    return appointments_by_account_id

@@ -40,9 +40,9 @@ class DatabaseState(Enum):
 
 
 class BackupDamaged(CannotStart):
-    def __init__(self, file: Path, fault: str) -> None:
-        super().__init__(cause="backup_damaged", file=file, fault=fault)
-        self.fault = fault
+    def __init__(self, file: Path, problem: str) -> None:
+        super().__init__(cause="backup_damaged", file=file, fault=problem)
+        self.fault = problem
 
 
 def find_database_state(database_url: str) -> DatabaseState:
@@ -122,13 +122,13 @@ def check_backup_readable(file: Path) -> None:
 
     try:
         with closing(_open_sqlite_backup(file)) as backup:
-            [(result,)] = backup.execute("PRAGMA integrity_check(1)")
+            [(integrity_result,)] = backup.execute("PRAGMA integrity_check(1)")
     except sqlite3.DatabaseError as error:
-        result = str(error)
+        integrity_result = str(error)
     if not file.stat().st_size:  # which SQLite takes for a sound database
-        result = "0 bytes"
-    if result != "ok":
-        raise BackupDamaged(file, " ".join(result.split()))
+        integrity_result = "0 bytes"
+    if integrity_result != "ok":
+        raise BackupDamaged(file, " ".join(integrity_result.split()))
 
 
 def check_backup_fits_database(file: Path, database_url: str) -> None:
@@ -157,15 +157,15 @@ def restore_database(file: Path, database_url: str) -> None:
         )
         with (
             suppress(BrokenPipeError),  # psql has failed, and says why
-            cast(IO[bytes], psql.stdin) as script,
-            subprocess.Popen(read_command, stdout=subprocess.PIPE, stderr=stderr) as reader,  # noqa: S603
+            cast(IO[bytes], psql.stdin) as psql_stdin,
+            subprocess.Popen(read_command, stdout=subprocess.PIPE, stderr=stderr) as pg_restore,  # noqa: S603
         ):
-            script.write(DROP_SCHEMA_SCRIPT)
-            _copy_script_for_any_server(cast(IO[bytes], reader.stdout), script)
-            if reader.wait() == 0:  # otherwise the transaction is rolled back
-                script.write(b"COMMIT;\n")
+            psql_stdin.write(DROP_SCHEMA_SCRIPT)
+            _copy_script_for_any_server(cast(IO[bytes], pg_restore.stdout), psql_stdin)
+            if pg_restore.wait() == 0:  # otherwise the transaction is rolled back
+                psql_stdin.write(b"COMMIT;\n")
 
-        if psql.wait() or reader.returncode:
+        if psql.wait() or pg_restore.returncode:
             stderr.seek(0)
             error_text = stderr.read().decode(errors="replace").strip()
             raise CannotStart(cause="restore_failed", database=url.database, fault=error_text)
@@ -201,17 +201,17 @@ def restore_to_temp_database(file: Path, server_url: str) -> Iterator[str]:
     check_backup_fits_database(file, server_url)
     url = parse_database_url(server_url)
     # Always the same name, so that a check removes what a killed one left. A long name would be cut off.
-    name = f"suyton_temporary_copy_{hash_text(url.database or '')[:8]}"
+    temporary_name = f"suyton_temporary_copy_{hash_text(url.database or '')[:8]}"
     with _connect_to_server(url) as lock_connection:
         lock_connection.execute(select(func.pg_advisory_lock(TEMPORARY_COPY_LOCK)))  # until the connection ends
-        _drop_postgres_database(url, name)
-        _create_postgres_database(url, name)
+        _drop_postgres_database(url, temporary_name)
+        _create_postgres_database(url, temporary_name)
         try:
-            temporary_url = url.set(database=name).render_as_string(hide_password=False)
+            temporary_url = url.set(database=temporary_name).render_as_string(hide_password=False)
             restore_database(file, temporary_url)
             yield temporary_url
         finally:
-            _drop_postgres_database(url, name)
+            _drop_postgres_database(url, temporary_name)
 
 
 END_OWN_CONNECTIONS = text(
@@ -231,10 +231,10 @@ def describe_act_count_and_last_time(database_url: str) -> str:
     """Describe the number of acts and the latest's time, ignoring errors so a corrupt database can be replaced."""
     try:
         with _connect(parse_database_url(database_url)) as connection:
-            [(acts, latest)] = connection.execute(select(func.count(), func.max(EntryRow.at)))
+            [(act_count, last_act_at)] = connection.execute(select(func.count(), func.max(EntryRow.at)))
     except SQLAlchemyError:
         return "a database that cannot be read"
-    return f"{acts} acts, the latest at {latest:%Y-%m-%d %H:%M} UTC" if acts else "no acts"
+    return f"{act_count} acts, the latest at {last_act_at:%Y-%m-%d %H:%M} UTC" if act_count else "no acts"
 
 
 def _is_sqlite(url: URL) -> bool:
@@ -297,11 +297,11 @@ def check_no_connections(database_url: str) -> None:
         return
     for _ in range(10):  # the server may still list a connection that has just been closed
         with _connect(url) as connection:
-            other_connections = connection.scalar(COUNT_OTHER_CONNECTIONS)
-        if not other_connections:
+            other_connection_count = connection.scalar(COUNT_OTHER_CONNECTIONS)
+        if not other_connection_count:
             return
         time.sleep(0.1)
-    raise CannotStart(cause="database_in_use", count=other_connections, database=url.database)
+    raise CannotStart(cause="database_in_use", count=other_connection_count, database=url.database)
 
 
 def _build_dbname_argument(url: URL) -> tuple[str, ...]:

@@ -35,7 +35,7 @@ from suyton.domain.task import Task
 T = TypeVar("T")
 PAGE_SIZE = 500
 
-_ROWS: Mapping[type, type[CaseRow]] = {
+_TABLES_BY_TYPE: Mapping[type, type[CaseRow]] = {
     Nomination: NominationRow,
     BlocRound: RoundRow,
     Sitting: SittingRow,
@@ -49,16 +49,18 @@ class Snapshot:
 
     session: Session
     now: datetime
-    moving: frozenset[str]
+    recent_chains: frozenset[str]
 
     def has_no_recent_acts(self, *chains: str) -> bool:
-        return self.moving.isdisjoint(chains)
+        return self.recent_chains.isdisjoint(chains)
 
 
 def find_false_notices(snapshot: Snapshot, cases: Iterable[Announced]) -> Iterator[Violation]:
-    idle_cases = {case.chain: case for case in cases if not case.is_closed and snapshot.has_no_recent_acts(case.chain)}
-    for chain, notices in read_sent_notices(snapshot.session, idle_cases).items():
-        yield from verify_newest_notices(idle_cases[chain], notices, snapshot.now)
+    idle_cases_by_chain = {
+        case.chain: case for case in cases if not case.is_closed and snapshot.has_no_recent_acts(case.chain)
+    }
+    for chain, notices in read_sent_notices(snapshot.session, idle_cases_by_chain).items():
+        yield from verify_newest_notices(idle_cases_by_chain[chain], notices, snapshot.now)
 
 
 def read_sent_notices(session: Session, chains: Collection[str]) -> Mapping[str, list[Notice]]:
@@ -66,21 +68,21 @@ def read_sent_notices(session: Session, chains: Collection[str]) -> Mapping[str,
     return group_by_key((row.subject, from_row(row, Notice)) for row in rows)
 
 
-def read_cases_by_id(session: Session, kind: type[T], ids: Collection[str]) -> dict[str, T]:
+def read_cases_by_id(session: Session, state_type: type[T], ids: Collection[str]) -> dict[str, T]:
     cases: list[Any] = []
     for batch in split_into_batches(sorted(ids), PAGE_SIZE):
-        cases += read_case_states(session, kind, _ROWS[kind].id.in_(batch))
+        cases += read_case_states(session, state_type, _TABLES_BY_TYPE[state_type].id.in_(batch))
     return {case.id: case for case in cases}
 
 
-def read_case_states(session: Session, kind: type[T], *where: ColumnElement[bool]) -> list[T]:
+def read_case_states(session: Session, state_type: type[T], *conditions: ColumnElement[bool]) -> list[T]:
     """Read the matching states, skipping invalid ones: audit log verification reports those."""
-    row = _ROWS[kind]
-    adapter = get_type_adapter(cast(type, kind))
+    table = _TABLES_BY_TYPE[state_type]
+    adapter = get_type_adapter(cast(type, state_type))
     states = []
-    for state in session.scalars(select(type_coerce(row.state, JSON)).where(*where).order_by(row.id)):
+    for state_json in session.scalars(select(type_coerce(table.state, JSON)).where(*conditions).order_by(table.id)):
         with suppress(ValidationError):
-            states.append(adapter.validate_python(state))
+            states.append(adapter.validate_python(state_json))
     return states
 
 

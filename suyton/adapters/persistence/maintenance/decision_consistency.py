@@ -57,63 +57,72 @@ def read_wage_tables(session: Session) -> list[WageTable]:
     query = select(RulebookRow.kept_at, content["base_wages"], content["prize_rounding"])
     adapter = get_type_adapter(tuple[BaseWage, ...])
     tables = [
-        WageTable(at, adapter.validate_python(wages), rounding)
-        for at, wages, rounding in session.execute(query)
-        if wages
+        WageTable(archived_at, adapter.validate_python(wages_json), rounding)
+        for archived_at, wages_json, rounding in session.execute(query)
+        if wages_json
     ]
     tables.sort(key=lambda table: (table.known_since, len(table.wages)))
     return [*{table.known_since: table for table in tables}.values()]
 
 
 def find_decision_violations(
-    wage_tables: Collection[Sequence[BaseWage]], numbers: DuplicateNumberFinder, snapshot: Snapshot, ids: Sequence[str]
+    wage_tables: Collection[Sequence[BaseWage]],
+    duplicate_number_finder: DuplicateNumberFinder,
+    snapshot: Snapshot,
+    decision_ids: Sequence[str],
 ) -> Iterator[Violation]:
     session = snapshot.session
-    page = read_cases_by_id(session, Decision, ids).values()
-    issued_decisions = [decision for decision in page if decision.stage is DecisionStage.ISSUED]
+    decision_batch = read_cases_by_id(session, Decision, decision_ids).values()
+    issued_decisions = [decision for decision in decision_batch if decision.stage is DecisionStage.ISSUED]
     grant_ids = {decision.refers_to for decision in issued_decisions if decision.refers_to}
-    grants = read_cases_by_id(session, Decision, grant_ids)
-    changes = _read_changes_by_grant_id(session, ids)
-    cases = _read_cases_of_recipients(session, page)
-    logs = _read_logged_acts_by_chain(session, [decision.chain for decision in issued_decisions])
-    prints_query = select(DecisionPrintRow).where(DecisionPrintRow.decision_id.in_(ids))
-    prints = {(row.decision_id, row.version): row.content for row in session.scalars(prints_query)}
-    tasks = read_tasks_by_chain(session, [decision.chain for decision in page])
+    grants_by_id = read_cases_by_id(session, Decision, grant_ids)
+    changes_by_grant_id = _read_changes_by_grant_id(session, decision_ids)
+    cases_by_id = _read_cases_of_recipients(session, decision_batch)
+    acts_by_chain = _read_logged_acts_by_chain(session, [decision.chain for decision in issued_decisions])
+    prints_query = select(DecisionPrintRow).where(DecisionPrintRow.decision_id.in_(decision_ids))
+    prints_by_id_and_version = {(row.decision_id, row.version): row.content for row in session.scalars(prints_query)}
+    tasks_by_chain = read_tasks_by_chain(session, [decision.chain for decision in decision_batch])
 
-    yield from find_false_notices(snapshot, page)
-    for decision in page:
-        yield from decisions.verify_tasks_exist_iff_open(decision, tasks[decision.chain])
+    yield from find_false_notices(snapshot, decision_batch)
+    for decision in decision_batch:
+        yield from decisions.verify_tasks_exist_iff_open(decision, tasks_by_chain[decision.chain])
         if is_change_obsolete(session, decision):
-            yield from decisions.verify_no_task_to_sign_obsolete(decision, tasks[decision.chain])
+            yield from decisions.verify_no_task_to_sign_obsolete(decision, tasks_by_chain[decision.chain])
         if decision.stage.has_number and snapshot.has_no_recent_acts(decision.chain):
-            yield from numbers.add_and_find_duplicates(decision)
-        yield from _find_cases_unlike_decision(snapshot, decision, changes[decision.id], cases)
+            yield from duplicate_number_finder.add_and_find_duplicates(decision)
+        yield from _find_cases_unlike_decision(snapshot, decision, changes_by_grant_id[decision.id], cases_by_id)
 
     for decision in issued_decisions:
-        log = logs[decision.chain]
-        if log:
-            yield from decisions.verify_drafter_is_not_signer(decision, log)
-            yield from decisions.verify_cleared_before_signing(decision, log)
-            earliest_day = _find_earliest_date(session, decision, log[0].day, cases)
-            yield from decisions.verify_decision_date(decision, log, earliest_day, grants.get(decision.refers_to))
-            yield from decisions.verify_paper_matches_print(
-                decision, log, prints.get((decision.id, decision.print_version))
+        logged_acts = acts_by_chain[decision.chain]
+        if logged_acts:
+            yield from decisions.verify_drafter_is_not_signer(decision, logged_acts)
+            yield from decisions.verify_cleared_before_signing(decision, logged_acts)
+            earliest_day = _find_earliest_date(session, decision, logged_acts[0].day, cases_by_id)
+            yield from decisions.verify_decision_date(
+                decision, logged_acts, earliest_day, grants_by_id.get(decision.refers_to)
             )
-        yield from decisions.verify_prize_base_wage(decision, wage_tables, changes[decision.id])
+            yield from decisions.verify_paper_matches_print(
+                decision, logged_acts, prints_by_id_and_version.get((decision.id, decision.print_version))
+            )
+        yield from decisions.verify_prize_base_wage(decision, wage_tables, changes_by_grant_id[decision.id])
 
-    amended_decisions = [apply_later_decisions(decision, changes[decision.id]) for decision in issued_decisions]
+    amended_decisions = [
+        apply_later_decisions(decision, changes_by_grant_id[decision.id]) for decision in issued_decisions
+    ]
     yield from _find_wrong_prize_deductions(session, amended_decisions)
     yield from people_consistency.find_prizes_paid_twice(session, issued_decisions)
 
 
-def _find_earliest_date(session: Session, issued: Decision, drafted_on: date, cases: Mapping[str, Nomination]) -> date:
+def _find_earliest_date(
+    session: Session, issued_decision: Decision, drafted_on: date, cases_by_id: Mapping[str, Nomination]
+) -> date:
     """Return the day before which the decision must not be dated. Only a sheet older than its draft costs queries."""
-    if drafted_on <= get_decision_date(issued) or not issued.is_on_paper:
+    if drafted_on <= get_decision_date(issued_decision) or not issued_decision.is_on_paper:
         return drafted_on
-    recipient_cases = (cases.get(recipient.nomination_id) for recipient in issued.current_recipients)
+    recipient_cases = (cases_by_id.get(recipient.nomination_id) for recipient in issued_decision.current_recipients)
     if any(case is None or case.destroyed_at for case in recipient_cases):
         return date.min  # the day of a vote on paper is erased with the dossier
-    history = read_draft_history(session, issued, is_printed=bool(issued.print_version))
+    history = read_draft_history(session, issued_decision, is_printed=bool(issued_decision.print_version))
     return find_earliest_signing_day(history).day
 
 
@@ -122,23 +131,23 @@ def _read_changes_by_grant_id(session: Session, grant_ids: Sequence[str]) -> def
     return group_by_key((change.refers_to, change) for change in changes)
 
 
-def _read_cases_of_recipients(session: Session, page: Iterable[Decision]) -> dict[str, Nomination]:
-    case_ids = {recipient.nomination_id for decision in page for recipient in decision.current_recipients}
+def _read_cases_of_recipients(session: Session, decision_batch: Iterable[Decision]) -> dict[str, Nomination]:
+    case_ids = {recipient.nomination_id for decision in decision_batch for recipient in decision.current_recipients}
     return read_cases_by_id(session, Nomination, case_ids)
 
 
 def _find_cases_unlike_decision(
-    snapshot: Snapshot, decision: Decision, changes: Sequence[Decision], cases: Mapping[str, Nomination]
+    snapshot: Snapshot, decision: Decision, changes: Sequence[Decision], cases_by_id: Mapping[str, Nomination]
 ) -> Iterator[Violation]:
     if snapshot.has_no_recent_acts(decision.chain, *(change.chain for change in changes)):
-        idle_cases = _list_idle_decision_nominations(snapshot, decision, cases)
+        idle_cases = _list_idle_decision_nominations(snapshot, decision, cases_by_id)
         yield from decisions.verify_cases_match_decision(decision, changes, idle_cases)
 
 
 def _list_idle_decision_nominations(
-    snapshot: Snapshot, decision: Decision, cases: Mapping[str, Nomination]
+    snapshot: Snapshot, decision: Decision, cases_by_id: Mapping[str, Nomination]
 ) -> list[Nomination]:
-    recipient_cases = (cases.get(recipient.nomination_id) for recipient in decision.current_recipients)
+    recipient_cases = (cases_by_id.get(recipient.nomination_id) for recipient in decision.current_recipients)
     return [case for case in recipient_cases if case and snapshot.has_no_recent_acts(case.chain)]
 
 
@@ -157,10 +166,12 @@ def _find_wrong_prize_deductions(session: Session, issued_decisions: Sequence[De
     may_be_same_day = or_(table.dated_on.in_(days), table.dated_on.is_(None))
     is_title = table.state["is_title"].as_boolean()
     conditions = table.kind == DecisionKind.GRANT, table.stage.in_(SIGNED_STAGES), may_be_same_day, is_title
-    titles = [grant for grant in read_case_states(session, Decision, *conditions) if get_decision_date(grant) in days]
-    nominees = map_nominees(session, [*deducting_decisions, *titles])
+    title_decisions = [
+        grant for grant in read_case_states(session, Decision, *conditions) if get_decision_date(grant) in days
+    ]
+    nominees_by_case_id = map_nominees(session, [*deducting_decisions, *title_decisions])
     for decision in deducting_decisions:
-        yield from decisions.verify_prize_deductions(decision, titles, nominees)
+        yield from decisions.verify_prize_deductions(decision, title_decisions, nominees_by_case_id)
 
 
 def _read_logged_acts_by_chain(session: Session, chains: Collection[str]) -> Mapping[str, list[LoggedAct]]:

@@ -21,12 +21,12 @@ from suyton.domain.rules.rulebook import Rulebook
 
 def find_initiatives_counted_twice(session: Session, cases: Iterable[Nomination]) -> Iterator[Violation]:
     """Yield a violation for each case whose nominee has too few initiatives for all cases that passed appraisal."""
-    suspects = [case for case, *_ in _list_cases_without_reserved_initiative(session, cases)]
-    files = read_subject_files(session, [*map(build_nomination_subject, suspects)])
-    records = build_subject_records(session, files, with_member_counts=False)
-    for case, file, record in zip(suspects, files, records, strict=True):
+    suspect_cases = [case for case, *_ in _list_cases_without_reserved_initiative(session, cases)]
+    subject_files = read_subject_files(session, [*map(build_nomination_subject, suspect_cases)])
+    records = build_subject_records(session, subject_files, with_member_counts=False)
+    for case, subject_file, record in zip(suspect_cases, subject_files, records, strict=True):
         passed_cases = (
-            _list_cases_without_reserved_initiative(session, list_live_cases(session, file.linked))
+            _list_cases_without_reserved_initiative(session, list_live_cases(session, subject_file.linked))
             if record.initiatives
             else ()
         )
@@ -49,14 +49,14 @@ def _list_cases_without_reserved_initiative(
     appraisals_query = select(EntryRow.chain, EntryRow.facts).where(
         EntryRow.chain.in_(cases_by_chain), EntryRow.tag.in_(APPRAISAL_TAGS)
     )
-    last_appraisal_facts = dict(session.execute(appraisals_query.order_by(EntryRow.id)).all())
+    appraisal_details_by_chain = dict(session.execute(appraisals_query.order_by(EntryRow.id)).all())
 
     cases_with_grounds = []
-    for chain, facts in last_appraisal_facts.items():
+    for chain, details in appraisal_details_by_chain.items():
         case = cases_by_chain[chain]
-        ground_id = facts.get("verdict_ground", "")
+        ground_id = details.get("verdict_ground", "")
         rulebook = find_archived_rulebook(session, case.pack_id, case.pack_sha256)
-        if rulebook and "verdict" in facts and "initiative:" not in facts.get("open_questions", ""):
+        if rulebook and "verdict" in details and "initiative:" not in details.get("open_questions", ""):
             conditions = rulebook.award(case.award_id).list_conditions(case.kind, ground_id)
             if any(condition.measure is Measure.INITIATIVE for condition in conditions):
                 cases_with_grounds.append((case, ground_id, rulebook))

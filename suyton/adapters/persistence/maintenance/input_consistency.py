@@ -23,20 +23,22 @@ from suyton.domain.nomination.state import Nomination
 from suyton.domain.rules.award_rules import NON_UNIT_SUBJECT_KINDS
 
 
-def find_input_violations(session: Session, page: Iterable[Nomination]) -> Iterator[Violation]:
+def find_input_violations(session: Session, nominations_to_check: Iterable[Nomination]) -> Iterator[Violation]:
     """Yield violations in the entered data of open and awarded cases, with a fixed number of queries."""
-    cases = {case.chain: case for case in page if case.stage in LIVE_STAGES and case.destroyed_at is None}
+    cases_by_chain = {
+        case.chain: case for case in nominations_to_check if case.stage in LIVE_STAGES and case.destroyed_at is None
+    }
     entries_by_chain = defaultdict(list)
-    for entry in _read_entries(session, EntryRow.chain.in_(cases), nominations.INPUT_HISTORY_TAGS):
+    for entry in _read_entries(session, EntryRow.chain.in_(cases_by_chain), nominations.INPUT_HISTORY_TAGS):
         entries_by_chain[entry.chain].append(entry)
-    yield from _find_units_nominated_as_own_part(session, cases.values())
+    yield from _find_units_nominated_as_own_part(session, cases_by_chain.values())
 
-    launches = _read_movement_launches(session)
-    for chain, case in cases.items():
+    movements_and_launch_times = _read_movement_launches(session)
+    for chain, case in cases_by_chain.items():
         proposed_at = case.proposed_at or case.stage_since
         known_movements = [
             movement
-            for movement, launched_at in launches
+            for movement, launched_at in movements_and_launch_times
             if movement.id == case.achievement_id
             or (movement.province_id == case.province_id and launched_at < proposed_at)
         ]
@@ -45,9 +47,11 @@ def find_input_violations(session: Session, page: Iterable[Nomination]) -> Itera
         yield from nominations.verify_day_of_receipt(case, entries_by_chain[chain])
         yield from nominations.verify_council_voted_last(case, entries_by_chain[chain])
 
-    answers = _read_answers_sharing_scans(session, cases)
+    opinion_entries = _read_answers_sharing_scans(session, cases_by_chain)
     yield from (
-        violation for violation in nominations.find_scans_used_for_two_answers(answers) if violation.subject in cases
+        violation
+        for violation in nominations.find_scans_used_for_two_answers(opinion_entries)
+        if violation.subject in cases_by_chain
     )
 
 
@@ -69,19 +73,20 @@ def _find_units_nominated_as_own_part(session: Session, cases: Iterable[Nominati
 
 def _read_answers_sharing_scans(session: Session, chains: Collection[str]) -> list[Entry]:
     """Read the agencies' answers on these cases, and on all cases that have one of their scans."""
-    answers = _read_entries(session, EntryRow.chain.in_(chains), ANSWER_TAGS)
-    scan_hashes = {scan.sha256 for entry in answers for scan in entry.attachments}
+    opinion_entries = _read_entries(session, EntryRow.chain.in_(chains), ANSWER_TAGS)
+    scan_hashes = {scan.sha256 for entry in opinion_entries for scan in entry.attachments}
     chains_using_scans = select(DocumentUseRow.chain).where(DocumentUseRow.sha256.in_(scan_hashes))
     return _read_entries(session, EntryRow.chain.in_(chains_using_scans), ANSWER_TAGS)
 
 
-def _read_entries(session: Session, of_chains: ColumnElement[bool], tags: Collection[str]) -> list[Entry]:
-    query = select(bundle_columns(Entry, EntryRow)).where(of_chains, EntryRow.tag.in_(tags)).order_by(EntryRow.id)
+def _read_entries(session: Session, chain_condition: ColumnElement[bool], tags: Collection[str]) -> list[Entry]:
+    query = select(bundle_columns(Entry, EntryRow)).where(chain_condition, EntryRow.tag.in_(tags)).order_by(EntryRow.id)
     return [Entry(*row) for row in session.scalars(query)]
 
 
 def _read_movement_launches(session: Session) -> list[tuple[Movement, datetime]]:
-    is_launch = EntryRow.chain == "movement:" + MovementRow.id, EntryRow.sequence == 1
+    launch_conditions = EntryRow.chain == "movement:" + MovementRow.id, EntryRow.sequence == 1
     return [
-        (movement, at) for movement, at in session.execute(select(MovementRow.state, EntryRow.at).where(*is_launch))
+        (movement, at)
+        for movement, at in session.execute(select(MovementRow.state, EntryRow.at).where(*launch_conditions))
     ]

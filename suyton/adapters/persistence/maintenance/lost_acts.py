@@ -52,7 +52,7 @@ class ConfirmedActs:
     chain: str
     title: str
     receipts: tuple[Receipt, ...]
-    authors: Mapping[str, str]
+    account_ids_by_key: Mapping[str, str]
     """The account behind each key of a user's act."""
     decision: Decision | None = None
     """A decision's state after the last of the acts."""
@@ -91,9 +91,9 @@ class UncountedBallot:
     """A ballot that may have lost votes. Only the database knew them."""
 
     id: str
-    owner: str
+    owner_chain: str
     title: str
-    awaited: Mapping[str, str]
+    awaited_names_by_id: Mapping[str, str]
     """The names of the members who have no stored vote, by account."""
 
 
@@ -101,7 +101,7 @@ class UncountedBallot:
 class Loss:
     acts: tuple[LostAct, ...]
     """The oldest comes first."""
-    names: Mapping[str, str]
+    names_by_account_id: Mapping[str, str]
     """The authors' names by account."""
     complete_until: datetime
     """The time of the last audit entry that is older than every lost act."""
@@ -118,28 +118,28 @@ class LostActs(Queries):
         rows = self._fetch_rows(_FIND_HASH, chain=receipt.chain, sequence=receipt.sequence)
         return [row.hash for row in rows] == [receipt.hash]
 
-    def find_new(self, confirmed: ConfirmedActs) -> tuple[LostAct, ...]:
+    def find_new(self, confirmed_acts: ConfirmedActs) -> tuple[LostAct, ...]:
         """List the run's acts that are neither in the audit log nor recorded as lost."""
         with self._transactions.open_read_session() as session:
-            return _find_new(session, confirmed)
+            return _find_new_lost_acts(session, confirmed_acts)
 
-    def record(self, confirmed: ConfirmedActs) -> None:
+    def record(self, confirmed_acts: ConfirmedActs) -> None:
         """Store the acts that a workflow confirmed but the database lost, and reserve the numbers that they gave."""
-        if not self.find_new(confirmed):
+        if not self.find_new(confirmed_acts):
             return
 
         with self._transactions.open_write_session() as session:
             take_advisory_lock(session.connection(), _LOCK)
             # The search is repeated under the lock, since another process may have stored the same acts.
-            if not (lost_acts := _find_new(session, confirmed)):
+            if not (lost_acts := _find_new_lost_acts(session, confirmed_acts)):
                 return
             has_unaccepted_loss = bool(session.scalar(select(LostActRow.hash).where(_IS_UNACCEPTED).limit(1)))
             if not has_unaccepted_loss:
                 skip_published_positions(session, _find_complete_until(session, lost_acts[0].at))
             insert_missing_rows(session, LostActRow, [asdict(act) for act in lost_acts])
-            if confirmed.decision and lost_acts[-1].number:
-                reserve_numbers(session, confirmed.decision)
-        log.error("acts.lost", extra={"chain": confirmed.chain, "count": len(lost_acts)})
+            if confirmed_acts.decision and lost_acts[-1].number:
+                reserve_numbers(session, confirmed_acts.decision)
+        log.error("acts.lost", extra={"chain": confirmed_acts.chain, "count": len(lost_acts)})
 
     def list_unaccepted(self) -> tuple[LostAct, ...]:
         return self._list_as_dataclasses(LostAct, select(LostActRow).where(_IS_UNACCEPTED).order_by(LostActRow.at))
@@ -153,24 +153,28 @@ class LostActs(Queries):
         with self._transactions.open_read_session() as session:
             return _list_open_ballots(session)
 
-    def describe_loss(self, unrecorded: Sequence[LostAct] = ()) -> Loss | None:
+    def describe_loss(self, unrecorded_acts: Sequence[LostAct] = ()) -> Loss | None:
         """Describe the loss that is not accepted yet, including these acts; return None if there is none."""
-        acts = sorted({*self.list_unaccepted(), *unrecorded}, key=lambda act: (act.at, act.chain))
+        acts = sorted({*self.list_unaccepted(), *unrecorded_acts}, key=lambda act: (act.at, act.chain))
         if not acts:
             return None
         with self._transactions.open_read_session() as session:
-            authors = select(AccountRow.id, AccountRow.name).where(AccountRow.id.in_({act.account_id for act in acts}))
-            names = dict(session.execute(authors).all())
-            return Loss(tuple(acts), names, _find_complete_until(session, acts[0].at), _list_open_ballots(session))
+            authors_query = select(AccountRow.id, AccountRow.name).where(
+                AccountRow.id.in_({act.account_id for act in acts})
+            )
+            names_by_account_id = dict(session.execute(authors_query).all())
+            return Loss(
+                tuple(acts), names_by_account_id, _find_complete_until(session, acts[0].at), _list_open_ballots(session)
+            )
 
     def accept(self, loss: Loss, at: datetime) -> Loss:
-        """Clear the mark, and notify everybody who has an act to repeat."""
+        """Record that the operator accepts the loss, and notify everybody who has an act to repeat."""
         with self._transactions.open_write_session() as session:
             clear_names = update(LostActRow).values(title="", recipients="")  # they would outlast the dossier
             for act in loss.acts:
                 session.execute(clear_names.filter_by(hash=act.hash).values(accepted_at=at))
-            chains = select(EntryRow.chain).where(EntryRow.chain.in_({act.chain for act in loss.acts}))
-            insert_notices(session, build_loss_notices(loss, {*session.scalars(chains.distinct())}, at))
+            stored_chains_query = select(EntryRow.chain).where(EntryRow.chain.in_({act.chain for act in loss.acts}))
+            insert_notices(session, build_loss_notices(loss, {*session.scalars(stored_chains_query.distinct())}, at))
         return replace(loss, is_accepted=True)
 
 
@@ -179,35 +183,39 @@ def build_loss_notices(loss: Loss, stored_chains: set[str], at: datetime) -> Ite
 
     The acts are reversed, because users see the newest notice first and should read the acts in order.
     """
-    decision_titles = {act.chain: _describe_decision(act) for act in loss.acts if act.recipients}
+    decision_titles_by_chain = {act.chain: _describe_decision(act) for act in loss.acts if act.recipients}
     for act in reversed(loss.acts):
         if act.needs_author:
-            subject = act.chain if act.chain in stored_chains else LOST_SUBJECT
-            facts = {"title": decision_titles.get(act.chain, act.title), "tag": act.tag, "done_at": act.at.isoformat()}
+            chain = act.chain if act.chain in stored_chains else LOST_SUBJECT
+            params = {
+                "title": decision_titles_by_chain.get(act.chain, act.title),
+                "tag": act.tag,
+                "done_at": act.at.isoformat(),
+            }
             yield Notice(
                 key=f"lost:{act.hash}",
                 role=Role.PROCESS,
                 scope_id="",
-                subject=subject,
+                subject=chain,
                 code="your_act_lost",
                 at=at,
                 account_id=act.account_id,
-                facts=facts,
+                facts=params,
             )
 
     for ballot in loss.ballots:
-        facts = {"title": ballot.title, "since": loss.complete_until.isoformat()}
-        for voter_id in ballot.awaited:
+        params = {"title": ballot.title, "since": loss.complete_until.isoformat()}
+        for voter_id in ballot.awaited_names_by_id:
             key = f"lost:{loss.acts[0].hash}:{ballot.id}:{voter_id}"
             yield Notice(
                 key=key,
                 role=Role.PROCESS,
                 scope_id="",
-                subject=ballot.owner,
+                subject=ballot.owner_chain,
                 code="vote_may_be_lost",
                 at=at,
                 account_id=voter_id,
-                facts=facts,
+                facts=params,
             )
 
 
@@ -216,23 +224,23 @@ def _describe_decision(last_act: LostAct) -> str:
     return f"{last_act.title} ({'; '.join(details)})"
 
 
-def _find_new(session: Session, confirmed: ConfirmedActs) -> tuple[LostAct, ...]:
+def _find_new_lost_acts(session: Session, confirmed_acts: ConfirmedActs) -> tuple[LostAct, ...]:
     """Find the confirmed acts that are neither in the audit log nor already recorded as lost."""
-    chain = confirmed.chain
-    decision = confirmed.decision
+    chain = confirmed_acts.chain
+    decision = confirmed_acts.decision
     hashes_query = select(EntryRow.hash).filter_by(chain=chain).union(select(LostActRow.hash).filter_by(chain=chain))
     known_hashes = {*session.scalars(hashes_query)}
     lost_acts = [
         LostAct(
             hash=receipt.hash,
             chain=chain,
-            title=confirmed.title,
+            title=confirmed_acts.title,
             key=receipt.key,
             tag=receipt.tag,
             at=receipt.at,
-            account_id=confirmed.authors.get(receipt.key, ""),
+            account_id=confirmed_acts.account_ids_by_key.get(receipt.key, ""),
         )
-        for receipt in confirmed.receipts
+        for receipt in confirmed_acts.receipts
         if receipt.hash not in known_hashes
     ]
     if not (lost_acts and decision) or _is_issue_stored(session, decision):
@@ -266,9 +274,9 @@ def _list_open_ballots(session: Session) -> tuple[UncountedBallot, ...]:
     return tuple(
         UncountedBallot(
             id=row.id,
-            owner=row.owner,
+            owner_chain=row.owner,
             title=row.state.title or row.id,
-            awaited={voter.voter_id: voter.name for voter in row.roll if not voter.has_voted},
+            awaited_names_by_id={voter.voter_id: voter.name for voter in row.roll if not voter.has_voted},
         )
         for row in ballots
     )

@@ -38,31 +38,38 @@ from suyton.domain.task import Task
 
 def _find_awards_without_lead(session: Session, round_: BlocRound) -> Iterator[Violation]:
     if round_.tally and (rulebook := find_archived_rulebook(session, round_.pack_id, round_.pack_sha256)):
-        cases = select(NominationRow.state).where(
+        awarded_cases_query = select(NominationRow.state).where(
             NominationRow.round_id == round_.id,
             NominationRow.stage.in_(GRANTED_STAGES),
             NominationRow.award_id.in_([award.id for award in rulebook.awards if award.must_lead_bloc]),
         )
         yield from votes.verify_leaders_awarded(
-            without_undone_endings(session, round_), session.scalars(cases), rulebook
+            without_undone_endings(session, round_), session.scalars(awarded_cases_query), rulebook
         )
 
 
 def _find_wrong_round_tasks(round_: BlocRound, stored_tasks: Collection[Task]) -> Iterator[Violation]:
-    """Accept also the tasks from before a member ended, which a running service replaces within a minute."""
-    endings = {line.unit_id: line.ended_on for line in round_.scores if line.ended_on}
-    for day in endings.values():
-        earlier_round = round_.with_endings({unit_id: end for unit_id, end in endings.items() if end < day})
+    """Compare a round's stored tasks with those that follow from its state.
+
+    Accept also the tasks from before a member ended, which a running service replaces within a minute.
+    """
+    end_days_by_unit_id = {
+        unit_score.unit_id: unit_score.ended_on for unit_score in round_.scores if unit_score.ended_on
+    }
+    for day in end_days_by_unit_id.values():
+        earlier_round = round_.with_endings(
+            {unit_id: end_day for unit_id, end_day in end_days_by_unit_id.items() if end_day < day}
+        )
         if not any(nominations.verify_stored_tasks(round_.chain, list_open_tasks(earlier_round), stored_tasks)):
             return
     yield from nominations.verify_stored_tasks(round_.chain, list_open_tasks(round_), stored_tasks)
 
 
-def find_round_violations(snapshot: Snapshot, ids: Sequence[str]) -> Iterator[Violation]:
-    rounds = read_cases_by_id(snapshot.session, BlocRound, ids).values()
-    tasks = read_tasks_by_chain(snapshot.session, [round_.chain for round_ in rounds])
+def find_round_violations(snapshot: Snapshot, round_ids: Sequence[str]) -> Iterator[Violation]:
+    rounds = read_cases_by_id(snapshot.session, BlocRound, round_ids).values()
+    tasks_by_chain = read_tasks_by_chain(snapshot.session, [round_.chain for round_ in rounds])
     not_endorsed_query = select(NominationRow.id).filter_by(stage=NominationStage.NOT_ACCLAIMED)
-    not_endorsed_ids = set(snapshot.session.scalars(not_endorsed_query.where(NominationRow.round_id.in_(ids))))
+    not_endorsed_ids = set(snapshot.session.scalars(not_endorsed_query.where(NominationRow.round_id.in_(round_ids))))
 
     for round_ in rounds:
         yield from votes.verify_winners_endorsed(round_.tally, not_endorsed_ids - {*round_.withdrawn_ids})
@@ -70,16 +77,16 @@ def find_round_violations(snapshot: Snapshot, ids: Sequence[str]) -> Iterator[Vi
         yield from _find_awards_without_lead(snapshot.session, round_)
         yield from votes.verify_paper_counts_confirmed(round_.chain, round_.tally, round_.paper_counts)
         round_today = mark_ended_members(snapshot.session, round_, to_local_date(snapshot.now))
-        yield from _find_wrong_round_tasks(round_today, tasks[round_.chain])
+        yield from _find_wrong_round_tasks(round_today, tasks_by_chain[round_.chain])
     yield from find_false_notices(snapshot, rounds)
 
 
-def find_sitting_violations(snapshot: Snapshot, ids: Sequence[str]) -> Iterator[Violation]:
+def find_sitting_violations(snapshot: Snapshot, sitting_ids: Sequence[str]) -> Iterator[Violation]:
     session = snapshot.session
-    sittings = read_cases_by_id(session, Sitting, ids).values()
-    tasks = read_tasks_by_chain(session, [sitting.chain for sitting in sittings])
+    sittings = read_cases_by_id(session, Sitting, sitting_ids).values()
+    tasks_by_chain = read_tasks_by_chain(session, [sitting.chain for sitting in sittings])
     cancelled_chains = [sitting.chain for sitting in sittings if sitting.stage is SittingStage.CANCELLED]
-    notices = read_notices_by_chain(session, cancelled_chains, Role.COUNCIL_MEMBER)
+    notices_by_chain = read_notices_by_chain(session, cancelled_chains, Role.COUNCIL_MEMBER)
 
     ballot_ids = [vote.ballot_id for sitting in sittings for vote in sitting.item_votes]
     voters_query = select(RollRow.ballot_id, RollRow.voter_id).where(RollRow.has_voted)
@@ -88,22 +95,25 @@ def find_sitting_violations(snapshot: Snapshot, ids: Sequence[str]) -> Iterator[
     openings_query = select(EntryRow.chain, EntryRow.at).where(
         EntryRow.chain.in_([sitting.chain for sitting in sittings]), EntryRow.tag == OPENED
     )
-    opening_times = dict(session.execute(openings_query.order_by(EntryRow.sequence)).all())
+    opening_times_by_chain = dict(session.execute(openings_query.order_by(EntryRow.sequence)).all())
 
     members_query = select(AppointmentRow.account_id, bundle_columns(Appointment, AppointmentRow)).where(
         AppointmentRow.role == Role.COUNCIL_MEMBER
     )
-    appointments = group_by_key(
+    appointments_by_account_id = group_by_key(
         (account_id, Appointment(*columns)) for account_id, columns in session.execute(members_query)
     )
 
     yield from find_false_notices(snapshot, sittings)
     for sitting in sittings:
-        yield from votes.verify_voters_were_members(sitting, opening_times.get(sitting.chain), appointments)
-        yield from votes.verify_votes_within_electorate(sitting.chain, sitting.tally, sitting.members)
+        yield from votes.verify_voters_were_members(
+            sitting, opening_times_by_chain.get(sitting.chain), appointments_by_account_id
+        )
+        member_count = sitting.members
+        yield from votes.verify_votes_within_electorate(sitting.chain, sitting.tally, member_count)
         yield from votes.verify_paper_counts_confirmed(sitting.chain, sitting.tally, sitting.paper_counts)
         yield from votes.verify_no_double_votes(sitting, voter_ids_by_ballot)
         expected_tasks = derive_sitting_tasks(session, sitting, snapshot.now)
-        yield from nominations.verify_stored_tasks(sitting.chain, expected_tasks, tasks[sitting.chain])
+        yield from nominations.verify_stored_tasks(sitting.chain, expected_tasks, tasks_by_chain[sitting.chain])
         if snapshot.has_no_recent_acts(sitting.chain):
-            yield from votes.verify_cancellation_notified(sitting, notices[sitting.chain], snapshot.now)
+            yield from votes.verify_cancellation_notified(sitting, notices_by_chain[sitting.chain], snapshot.now)

@@ -66,23 +66,27 @@ def grant_service_role(engine: Engine, role_url: str) -> None:
     It owns no table, so it can neither disable nor drop the triggers that guard the audit log.
     """
     url = parse_database_url(role_url)
-    name = url.username or ""
+    role_name = url.username or ""
     password = str(url.password or "")
     with engine.begin() as connection:
         take_advisory_lock(connection, _LOCK)
-        driver = connection.connection.driver_connection
-        if not isinstance(driver, psycopg.Connection):
+        driver_connection = connection.connection.driver_connection
+        if not isinstance(driver_connection, psycopg.Connection):
             raise CannotStart(cause="owner_without_roles")
 
-        if not driver.execute("SELECT FROM pg_roles WHERE rolname = %s", [name]).fetchall():
+        if not driver_connection.execute("SELECT FROM pg_roles WHERE rolname = %s", [role_name]).fetchall():
             # Hashed here, so that the password cannot appear in the server's log.
-            password_hash = driver.pgconn.encrypt_password(password.encode(), name.encode(), b"scram-sha-256")
+            password_hash = driver_connection.pgconn.encrypt_password(
+                password.encode(), role_name.encode(), b"scram-sha-256"
+            )
             create_role = sql.SQL("CREATE ROLE {} LOGIN PASSWORD {}")
-            driver.execute(create_role.format(sql.Identifier(name), password_hash.decode()))
+            driver_connection.execute(create_role.format(sql.Identifier(role_name), password_hash.decode()))
 
         existing_tables = filter(inspect(connection).has_table, (REVISION_TABLE, LEGACY_REVISION_TABLE))
         revision_tables = sql.SQL(", ").join(map(sql.Identifier, existing_tables))
-        driver.execute(sql.SQL(_GRANTS).format(role=sql.Identifier(name), revision_tables=revision_tables))
+        driver_connection.execute(
+            sql.SQL(_GRANTS).format(role=sql.Identifier(role_name), revision_tables=revision_tables)
+        )
 
 
 def _build_alembic_config() -> Config:

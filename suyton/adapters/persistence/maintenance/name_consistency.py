@@ -37,42 +37,44 @@ SELECT_RENAMED_SUBJECTS = select(SubjectRow.id).where(
 """The records whose name can have changed: one of their cases was corrected or proposed again."""
 
 
-def find_subject_name_violations(snapshot: Snapshot, ids: Sequence[str]) -> Iterator[Violation]:
-    for subject, cases, case_decisions in _read_subject_cases_and_grants(snapshot.session, ids):
+def find_subject_name_violations(snapshot: Snapshot, record_ids: Sequence[str]) -> Iterator[Violation]:
+    for record, cases, case_decisions in _read_subject_cases_and_grants(snapshot.session, record_ids):
         chains = [case.chain for case in cases] + [decision.chain for decision in case_decisions]
         if snapshot.has_no_recent_acts(*chains):
             yield from records.verify_subject_has_expected_name(
-                subject, records.derive_expected_subject_name(subject, cases, case_decisions)
+                record, records.derive_expected_subject_name(record, cases, case_decisions)
             )
-            yield from records.verify_grants_use_new_name(subject, cases, case_decisions)
+            yield from records.verify_grants_use_new_name(record, cases, case_decisions)
 
 
-def derive_expected_subject_names(session: Session, ids: Sequence[str]) -> Iterator[tuple[Subject, str, list[str]]]:
+def derive_expected_subject_names(
+    session: Session, record_ids: Sequence[str]
+) -> Iterator[tuple[Subject, str, list[str]]]:
     """Yield each subject, its expected name, and the audit chains of the cases from which that name is derived."""
-    for subject, cases, case_decisions in _read_subject_cases_and_grants(session, ids):
-        sources = [*(case.chain for case in cases), *(decision.chain for decision in case_decisions)]
-        yield subject, records.derive_expected_subject_name(subject, cases, case_decisions), sources
+    for record, cases, case_decisions in _read_subject_cases_and_grants(session, record_ids):
+        source_chains = [*(case.chain for case in cases), *(decision.chain for decision in case_decisions)]
+        yield record, records.derive_expected_subject_name(record, cases, case_decisions), source_chains
 
 
 def _read_subject_cases_and_grants(
-    session: Session, ids: Sequence[str]
+    session: Session, record_ids: Sequence[str]
 ) -> Iterator[tuple[Subject, list[Nomination], list[Decision]]]:
     """Yield each subject with its cases, their grants and the decisions that change those."""
-    rows = session.scalars(select(SubjectRow).where(SubjectRow.id.in_(ids)).order_by(SubjectRow.id))
-    subjects = [from_row(row, Subject) for row in rows]
-    is_of_units = build_record_unit_filter({subject.unit_id for subject in subjects})
-    all_cases = read_case_states(session, Nomination, is_of_units, _SUBJECT_ID.in_(ids))
+    rows = session.scalars(select(SubjectRow).where(SubjectRow.id.in_(record_ids)).order_by(SubjectRow.id))
+    stored_records = [from_row(row, Subject) for row in rows]
+    is_of_units = build_record_unit_filter({record.unit_id for record in stored_records})
+    all_cases = read_case_states(session, Nomination, is_of_units, _SUBJECT_ID.in_(record_ids))
     cases_by_record = group_by_key(
         ((case.subject_id, case.record_unit_id), case) for case in all_cases if not case.is_other_unit_itself
     )
     decisions_by_grant_id = _read_grants_with_changes(session, all_cases)
 
-    for subject in subjects:
-        cases = cases_by_record[subject.id, subject.unit_id]
+    for record in stored_records:
+        cases = cases_by_record[record.id, record.unit_id]
         case_decisions = []
         for grant_id in {case.decision_id for case in cases}:
             case_decisions += decisions_by_grant_id[grant_id]
-        yield subject, cases, case_decisions
+        yield record, cases, case_decisions
 
 
 def _read_grants_with_changes(session: Session, cases: Iterable[Nomination]) -> defaultdict[str, list[Decision]]:

@@ -48,8 +48,8 @@ class PendingUpgrades(Queries):
 
     def has_overlong_nomination_id(self) -> bool:
         """Return whether an earlier release stored an id that Temporal accepts only on SQLite."""
-        overlong = select(NominationRow.id).where(func.length(NominationRow.id) > MAX_ID_LENGTH)
-        return self._find_first_value(overlong.limit(1)) is not None
+        query = select(NominationRow.id).where(func.length(NominationRow.id) > MAX_ID_LENGTH)
+        return self._find_first_value(query.limit(1)) is not None
 
     def list_ids_without_deadline(self) -> list[str]:
         query = select(NominationRow.state).where(NominationRow.stage.in_(STAGES_THAT_LOST_DEADLINES))
@@ -103,18 +103,20 @@ def _is_known(session: Session, message: Message) -> bool:
 
 def _list_unsent_messages(session: Session, case: ListCase) -> list[Message]:
     """List the messages that a round, sitting or decision still owes its nominations, and their unsent withdrawals."""
-    changed_ids: Collection[str] = ()
+    since_changed_ids: Collection[str] = ()
     if isinstance(case, BlocRound):
         nominations = _read_nominations(session, NominationRow.round_id == case.id)
         is_newer = exists().where(EntryRow.chain == "nomination:" + NominationRow.id, EntryRow.at > case.stage_since)
-        changed_ids = set(session.scalars(select(NominationRow.id).where(NominationRow.round_id == case.id, is_newer)))
+        since_changed_ids = set(
+            session.scalars(select(NominationRow.id).where(NominationRow.round_id == case.id, is_newer))
+        )
         rulebook = find_archived_rulebook(session, case.pack_id, case.pack_sha256)
-        acts = unsent_messages.list_unsent_acts_of_round(case, nominations, changed_ids, rulebook)
+        unsent_acts = unsent_messages.list_unsent_acts_of_round(case, nominations, since_changed_ids, rulebook)
     else:
         reserved_ids = set(session.scalars(select(ReservationRow.nomination_id).filter_by(holder=case.chain)))
-        nominees = case.all_items if isinstance(case, Sitting) else case.recipients
+        listed_items = case.all_items if isinstance(case, Sitting) else case.recipients
         nominations = _read_nominations(
-            session, NominationRow.id.in_({*reserved_ids, *(nominee.nomination_id for nominee in nominees)})
+            session, NominationRow.id.in_({*reserved_ids, *(listed_item.nomination_id for listed_item in listed_items)})
         )
         reserved_nominations = [
             nomination
@@ -122,15 +124,15 @@ def _list_unsent_messages(session: Session, case: ListCase) -> list[Message]:
             if nomination.id in reserved_ids or find_chain_that_lists(nomination) == case.chain
         ]
         if isinstance(case, Sitting):
-            acts = unsent_messages.list_unsent_acts_of_sitting(case, reserved_nominations)
+            unsent_acts = unsent_messages.list_unsent_acts_of_sitting(case, reserved_nominations)
         else:
-            acts = unsent_messages.list_unsent_acts_of_decision(case, reserved_nominations)
+            unsent_acts = unsent_messages.list_unsent_acts_of_decision(case, reserved_nominations)
 
     withdrawals = (
         build_withdrawal(nomination, case.chain, str(nomination.revision))
-        for nomination in unsent_messages.list_unsent_withdrawals(case, nominations, changed_ids)
+        for nomination in unsent_messages.list_unsent_withdrawals(case, nominations, since_changed_ids)
     )
-    return [*address_to_nominations(acts), *withdrawals]
+    return [*address_to_nominations(unsent_acts), *withdrawals]
 
 
 def _read_nominations(session: Session, where: ColumnElement[bool]) -> list[Nomination]:

@@ -49,9 +49,9 @@ def _find_repeated_awards(session: Session, checks: Iterable[FinalCheck]) -> Ite
         other_case_ids.update(repeat.nomination_id for repeat in repeats)
 
     query = select(NominationRow.id, NominationRow.stage_since).where(NominationRow.id.in_(other_case_ids))
-    award_times = dict(session.execute(query).all()) if other_case_ids else {}
+    award_times_by_case_id = dict(session.execute(query).all()) if other_case_ids else {}
     for case, repeats in cases_with_repeats:
-        yield from people.verify_awarded_once(case, repeats, award_times)
+        yield from people.verify_awarded_once(case, repeats, award_times_by_case_id)
 
 
 def _find_unrecorded_doubts(session: Session, checks: list[FinalCheck]) -> Iterator[Violation]:
@@ -61,7 +61,9 @@ def _find_unrecorded_doubts(session: Session, checks: list[FinalCheck]) -> Itera
         EntryRow.stage_to == NominationStage.AWARDED,
         EntryRow.stage_from != NominationStage.AWARDED,
     )
-    last_award_entries = {entry.chain: entry for entry in starmap(Entry, session.scalars(query.order_by(EntryRow.id)))}
+    award_entries_by_chain = {
+        entry.chain: entry for entry in starmap(Entry, session.scalars(query.order_by(EntryRow.id)))
+    }
 
     checks = add_other_cases(session, checks)
     checks_by_case_id = {check.case.id: check for check in checks}
@@ -71,40 +73,44 @@ def _find_unrecorded_doubts(session: Session, checks: list[FinalCheck]) -> Itera
         checks_by_case_id[check.case.id] = check
 
     for check in checks_by_case_id.values():
-        if award_entry := last_award_entries.get(check.case.chain):
+        if award_entry := award_entries_by_chain.get(check.case.chain):
             yield from people.verify_doubts_recorded(check, award_entry)
 
 
 def find_renamings_without_warning(session: Session, cases: Iterable[Nomination]) -> Iterator[Violation]:
     """Find the corrections that gave a nominee, without a warning, the name of somebody who was on record before."""
-    awarded_cases = {case.chain: case for case in cases if case.stage is NominationStage.AWARDED and case.subject_name}
+    awarded_cases_by_chain = {
+        case.chain: case for case in cases if case.stage is NominationStage.AWARDED and case.subject_name
+    }
     corrections_query = select(EntryRow.chain, EntryRow.at, EntryRow.facts).where(
-        EntryRow.chain.in_(awarded_cases), EntryRow.tag.in_(CORRECTION_TAGS)
+        EntryRow.chain.in_(awarded_cases_by_chain), EntryRow.tag.in_(CORRECTION_TAGS)
     )
     renamings = []
-    for chain, at, facts in session.execute(corrections_query):
-        case = awarded_cases[chain]
-        gave_current_name = facts.get("after") == case.subject_name and facts.get("before") != case.subject_name
-        if gave_current_name and UNMET_CONDITIONS_FACT not in facts:
-            renamings.append((case, at))
+    for chain, corrected_at, details in session.execute(corrections_query):
+        case = awarded_cases_by_chain[chain]
+        gave_current_name = details.get("after") == case.subject_name and details.get("before") != case.subject_name
+        if gave_current_name and UNMET_CONDITIONS_FACT not in details:
+            renamings.append((case, corrected_at))
 
-    namesakes = map_namesakes_of_new_names(session, [(case, case.subject_name) for case, _ in renamings])
-    for case, at in renamings:
-        if not namesakes[case.id]:
+    namesakes_by_case_id = map_namesakes_of_new_names(session, [(case, case.subject_name) for case, _ in renamings])
+    for case, corrected_at in renamings:
+        if not namesakes_by_case_id[case.id]:
             continue
-        files = read_subject_files(session, namesakes[case.id], at)
-        earlier_cases = read_cases_of_people(session, [file.linked for file in files], NominationRow.proposed_at < at)
-        if any(earlier_cases) or any(file.facts for file in files):
+        subject_files = read_subject_files(session, namesakes_by_case_id[case.id], corrected_at)
+        earlier_cases_per_namesake = read_cases_of_people(
+            session, [subject_file.linked for subject_file in subject_files], NominationRow.proposed_at < corrected_at
+        )
+        if any(earlier_cases_per_namesake) or any(subject_file.facts for subject_file in subject_files):
             yield people.build_renaming_without_warning_violation(case)
 
 
-def find_prizes_paid_twice(session: Session, issued: Iterable[Decision]) -> Iterator[Violation]:
-    for day in sorted({get_decision_date(decision) for decision in issued if decision.is_title}):
-        titles = list_titles_in_force(session, day, DecisionRow.stage == DecisionStage.ISSUED)
-        yield from people.verify_only_highest_prize_paid(titles, map_nominees(session, titles))
+def find_prizes_paid_twice(session: Session, issued_decisions: Iterable[Decision]) -> Iterator[Violation]:
+    for day in sorted({get_decision_date(decision) for decision in issued_decisions if decision.is_title}):
+        title_decisions = list_titles_in_force(session, day, DecisionRow.stage == DecisionStage.ISSUED)
+        yield from people.verify_only_highest_prize_paid(title_decisions, map_nominees(session, title_decisions))
 
 
-def find_conflicting_records(session: Session, subject_ids: Collection[str]) -> Iterator[Violation]:
-    newest = dict.fromkeys(person.newest for person in read_linked_records(session, subject_ids).values())
-    for file in read_subject_files(session, [*newest]):
-        yield from people.verify_linked_records_agree(file)
+def find_conflicting_records(session: Session, record_ids: Collection[str]) -> Iterator[Violation]:
+    newest_records = dict.fromkeys(person.newest for person in read_linked_records(session, record_ids).values())
+    for subject_file in read_subject_files(session, [*newest_records]):
+        yield from people.verify_linked_records_agree(subject_file)

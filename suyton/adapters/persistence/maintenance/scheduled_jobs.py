@@ -64,12 +64,12 @@ class ScheduledJobs(Queries):
             take_advisory_lock(session.connection(), _LOCK)
             session.execute(delete(NoticeRow).where(is_service_notice, NoticeRow.code.not_in(codes)))
 
-            sent_pairs = {
+            sent_codes_and_provinces = {
                 tuple(row)
                 for row in session.execute(select(NoticeRow.code, NoticeRow.scope_id).where(is_service_notice))
             }
-            needed_pairs = set(product(codes, session.scalars(select(ProvinceRow.id))))
-            for code, province_id in sorted(needed_pairs - sent_pairs):
+            needed_codes_and_provinces = set(product(codes, session.scalars(select(ProvinceRow.id))))
+            for code, province_id in sorted(needed_codes_and_provinces - sent_codes_and_provinces):
                 # With the time in its key, a problem that recurs is e-mailed again.
                 key = f"{SERVICE_SUBJECT}:{code}:{province_id}:{now.isoformat()}"
                 insert_notice(

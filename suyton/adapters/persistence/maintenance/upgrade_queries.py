@@ -38,8 +38,8 @@ class StoredRuleUse:
 
 def read_stored_rule_use(engine: Engine) -> StoredRuleUse:
     with Session(engine.execution_options(suyton_writes=False)) as session:
-        has_own_rules = inspect(session.connection()).has_table(OwnRulesRow.__tablename__)
-        own_rules_query = select(OwnRulesRow.province_id, OwnRulesRow.content).order_by(OwnRulesRow.edition)
+        has_province_rules_table = inspect(session.connection()).has_table(OwnRulesRow.__tablename__)
+        province_rules_query = select(OwnRulesRow.province_id, OwnRulesRow.content).order_by(OwnRulesRow.edition)
         cases_query = (
             select(NominationRow.state).where(NominationRow.stage.not_in(CLOSED_STAGES)).order_by(NominationRow.id)
         )
@@ -56,9 +56,9 @@ def read_stored_rule_use(engine: Engine) -> StoredRuleUse:
             open_cases=list(session.scalars(cases_query)),
             rounds=list(session.scalars(rounds_query.order_by(RoundRow.id))),
             editions_in_use={
-                (pack_id, sha256) for query in edition_queries for pack_id, sha256 in session.execute(query)
+                (edition_id, sha256) for query in edition_queries for edition_id, sha256 in session.execute(query)
             },
-            own_rules=dict(session.execute(own_rules_query).all()) if has_own_rules else {},
+            own_rules=dict(session.execute(province_rules_query).all()) if has_province_rules_table else {},
             attestations=Counter(session.scalars(attestations_query)),
         )
 
@@ -67,9 +67,11 @@ def was_loaded_with_account(engine: Engine, province_id: str, account_id: str) -
     """Return whether the province was loaded from a file, and either this account exists or no account does yet."""
     if not inspect(engine).has_table(ProvinceRow.__tablename__):
         return False
-    is_founded = exists().where(EntryRow.chain == f"province:{province_id}", EntryRow.tag == FOUNDED)
+    was_created_by_act = exists().where(EntryRow.chain == f"province:{province_id}", EntryRow.tag == FOUNDED)
     has_account = exists().where(AccountRow.id == account_id) | ~select(AccountRow.id).exists()
     with engine.connect() as connection:
         return bool(
-            connection.scalar(select(ProvinceRow.id).where(ProvinceRow.id == province_id, ~is_founded, has_account))
+            connection.scalar(
+                select(ProvinceRow.id).where(ProvinceRow.id == province_id, ~was_created_by_act, has_account)
+            )
         )

@@ -48,6 +48,7 @@ class SqlVerifications(Queries):
         self._marks = marks
 
     def verify(self, key: str, documents: DocumentStore | None = None, before: str = "") -> Verification:
+        """Verify the audit log once for each ``key``. ``before`` is its hash from an earlier verification, if any."""
         jobs = ScheduledJobs(self._transactions)
         try:
             result = self._find_stored_result(key) or self._verify_and_store(key, documents, before)

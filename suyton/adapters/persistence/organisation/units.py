@@ -70,8 +70,8 @@ class Units(Queries):
     """Records changes to units and blocs. A repeated idempotency key returns the same receipt."""
 
     def list_bloc_years(self) -> tuple[BlocYear, ...]:
-        years = select(BlocYearRow).order_by(BlocYearRow.year.desc(), BlocYearRow.bloc_id)
-        return self._list_as_dataclasses(BlocYear, years)
+        query = select(BlocYearRow).order_by(BlocYearRow.year.desc(), BlocYearRow.bloc_id)
+        return self._list_as_dataclasses(BlocYear, query)
 
     def create_units(
         self, units: Sequence[Unit], decision_number: str, actor: Actor, key: str, at: datetime
@@ -90,14 +90,14 @@ class Units(Queries):
 
             for unit, row in zip(units, rows, strict=True):
                 chain = unit_changes.format_unit_chain_name(unit.id)
-                values = {name: value for name, value in asdict(unit).items() if value is not None}
-                act = Act(key, actor, at, asked=hash_user_input(values, decision_number))
+                unit_fields = {name: value for name, value in asdict(unit).items() if value is not None}
+                act = Act(key, actor, at, asked=hash_user_input(unit_fields, decision_number))
                 head = lock_audit_chain(session, chain)
                 receipt = find_receipt_by_key(session, chain, unit_changes.FOUNDED, act)
                 if receipt is None:
-                    conflicts = name_index.find_conflicts(unit)
-                    body_id = province.standing_body_id
-                    step = unit_changes.create_unit(conflicts, unit, decision_number, body_id, act)
+                    name_conflicts = name_index.find_conflicts(unit)
+                    standing_body_id = province.standing_body_id
+                    step = unit_changes.create_unit(name_conflicts, unit, decision_number, standing_body_id, act)
                     name_index.add(step.state)
                     session.add(row)
                     receipt = append_audit_entry(session, head, step.entry, AuditFilterKeys(unit_id=unit.id))
@@ -129,8 +129,8 @@ class Units(Queries):
             if receipt := find_receipt_by_key(session, chain, unit_changes.CLASSIFIED, act):
                 return receipt
 
-            scopes = build_role_scopes(province.standing_body_id, province.id)
-            step = unit_changes.set_unit_kind(read_unit_histories(session), unit_id, kind, scopes, act)
+            role_scopes = build_role_scopes(province.standing_body_id, province.id)
+            step = unit_changes.set_unit_kind(read_unit_histories(session), unit_id, kind, role_scopes, act)
             head = lock_audit_chain(session, chain)
             session.execute(update(UnitRow).where(UnitRow.id == unit_id).values(kind=kind))
             return append_audit_entry(session, head, step.entry, AuditFilterKeys(unit_id=unit_id))
@@ -143,13 +143,13 @@ class Units(Queries):
             if receipt := find_receipt_by_key(session, chain, unit_changes.PARENT_SET, act):
                 return receipt
 
-            histories = read_unit_histories(session).by_id
+            histories_by_unit_id = read_unit_histories(session).by_id
             province_unit_ids = list_province_unit_ids(session, read_provinces(session), province.id)
             province_units = UnitHistories(
-                {province_unit_id: histories[province_unit_id] for province_unit_id in province_unit_ids}
+                {province_unit_id: histories_by_unit_id[province_unit_id] for province_unit_id in province_unit_ids}
             )
-            scopes = build_role_scopes(province.standing_body_id, province.id)
-            step = unit_changes.set_unit_parent(province_units, unit_id, parent_id, scopes, act)
+            role_scopes = build_role_scopes(province.standing_body_id, province.id)
+            step = unit_changes.set_unit_parent(province_units, unit_id, parent_id, role_scopes, act)
 
             head = lock_audit_chain(session, chain)
             session.execute(update(UnitRow).where(UnitRow.id == unit_id).values(parent_id=parent_id))
@@ -166,9 +166,9 @@ class Units(Queries):
             if receipt := find_receipt_by_key(session, chain, unit_changes.RESPELLED, act):
                 return receipt
 
-            scopes = build_role_scopes(province.standing_body_id, province.id)
+            role_scopes = build_role_scopes(province.standing_body_id, province.id)
             units = read_unit_histories(session)
-            step = unit_changes.correct_unit_spelling(units, unit_id, name, short_name, scopes, act)
+            step = unit_changes.correct_unit_spelling(units, unit_id, name, short_name, role_scopes, act)
 
             head = lock_audit_chain(session, chain)
             new_names = {"name": name, "short_name": short_name}
@@ -182,8 +182,8 @@ class Units(Queries):
             return append_audit_entry(session, head, step.entry, AuditFilterKeys(unit_id=unit_id))
 
     def rename_unit(self, unit_id: str, name: UnitName, actor: Actor, key: str, at: datetime) -> Receipt:
-        def apply_rename(units: UnitHistories, body_id: str, act: Act) -> Step[UnitHistory]:
-            return unit_changes.rename_unit(units, unit_id, name, body_id, act)
+        def apply_rename(units: UnitHistories, standing_body_id: str, act: Act) -> Step[UnitHistory]:
+            return unit_changes.rename_unit(units, unit_id, name, standing_body_id, act)
 
         row = to_row(name, UnitNameRow, unit_id=unit_id)
         act = Act(key, actor, at, asked=hash_user_input(name))
@@ -198,12 +198,13 @@ class Units(Queries):
         at: datetime,
         expected_revision: int | None = None,
     ) -> Receipt:
+        """End a unit: merge it into the ending's successor, or dissolve it if the ending names none."""
         is_merger = ending.successor_id != ""
         end_unit = unit_changes.merge_unit if is_merger else unit_changes.dissolve_unit
         tag = unit_changes.MERGED if is_merger else unit_changes.DISSOLVED
 
-        def apply_ending(units: UnitHistories, body_id: str, act: Act) -> Step[UnitHistory]:
-            return end_unit(units, unit_id, ending, body_id, act)
+        def apply_ending(units: UnitHistories, standing_body_id: str, act: Act) -> Step[UnitHistory]:
+            return end_unit(units, unit_id, ending, standing_body_id, act)
 
         row = to_row(ending, UnitEndingRow, unit_id=unit_id)
         act = Act(key, actor, at, asked=hash_user_input(ending))
@@ -215,72 +216,76 @@ class Units(Queries):
         chain = unit_changes.format_unit_chain_name(unit_id)
         act = Act(key, actor, at, reason, asked=hash_user_input(reason))
         with self._transactions.open_write_session() as session:
-            body_id = _lock_and_get_province(session, session.get(UnitRow, unit_id)).standing_body_id
+            standing_body_id = _lock_and_get_province(session, session.get(UnitRow, unit_id)).standing_body_id
             if receipt := find_receipt_by_key(session, chain, unit_changes.TAKEN_BACK, act):
                 return receipt
 
             units = read_unit_histories(session)
-            step = unit_changes.take_back_last_change(units, unit_id, body_id, act)
+            step = unit_changes.take_back_last_change(units, unit_id, standing_body_id, act)
             head = lock_audit_chain(session, chain)
             check_expected_revision(expected_revision, head.length)
 
-            before = units.get_history(unit_id)
-            if before.ending:
+            history_before = units.get_history(unit_id)
+            if history_before.ending:
                 session.execute(delete(UnitEndingRow).filter_by(unit_id=unit_id))
                 restore_absorbed_voters(session, f"{chain}:{head.length}", at)
                 notify_of_changed_leads(session, unit_id, f"{chain}:{head.length}", at)
             else:
-                session.execute(delete(UnitNameRow).filter_by(unit_id=unit_id, valid_from=before.names[-1].valid_from))
+                session.execute(
+                    delete(UnitNameRow).filter_by(unit_id=unit_id, valid_from=history_before.names[-1].valid_from)
+                )
             return append_audit_entry(session, head, step.entry, AuditFilterKeys(unit_id=unit_id))
 
     def _record_unit_change(
         self,
         unit_id: str,
         tag: str,
-        change: UnitChange,
-        row: UnitNameRow | UnitEndingRow,
+        make_step: UnitChange,
+        new_row: UnitNameRow | UnitEndingRow,
         act: Act,
         expected_revision: int | None = None,
     ) -> Receipt:
         chain = unit_changes.format_unit_chain_name(unit_id)
         with self._transactions.open_write_session() as session:
-            body_id = _lock_and_get_province(session, session.get(UnitRow, unit_id)).standing_body_id
+            standing_body_id = _lock_and_get_province(session, session.get(UnitRow, unit_id)).standing_body_id
             if receipt := find_receipt_by_key(session, chain, tag, act):
                 return receipt
 
-            step = change(read_unit_histories(session), body_id, act)
+            step = make_step(read_unit_histories(session), standing_body_id, act)
             head = lock_audit_chain(session, chain)
             check_expected_revision(expected_revision, head.length)
 
-            session.add(row)
-            if isinstance(row, UnitEndingRow):
+            session.add(new_row)
+            if isinstance(new_row, UnitEndingRow):
                 session.flush()
                 notify_of_changed_leads(session, unit_id, f"{chain}:{head.length}", act.at)
             return append_audit_entry(session, head, step.entry, AuditFilterKeys(unit_id=unit_id))
 
-    def list_members_of_other_blocs(self, plan: BlocYear) -> tuple[str, ...]:
-        return self._list_values(_select_members_of_other_blocs(plan))
+    def list_members_of_other_blocs(self, bloc_year: BlocYear) -> tuple[str, ...]:
+        return self._list_values(_select_members_of_other_blocs(bloc_year))
 
     def set_bloc_leaders(
         self,
         bloc_id: str,
         year: int,
-        leaders: tuple[str, str],
+        leader_and_deputy_ids: tuple[str, str],
         actor: Actor,
         key: str,
         at: datetime,
-        members: tuple[str, ...] = (),
+        member_ids: tuple[str, ...] = (),
     ) -> Receipt:
         """Set the leader and deputy of a bloc's year, and its members if any are given."""
         chain = blocs.format_bloc_chain_name(bloc_id)
-        act = Act(key, actor, at, asked=hash_user_input(year, leaders, *members))
+        act = Act(key, actor, at, asked=hash_user_input(year, leader_and_deputy_ids, *member_ids))
         with self._transactions.open_write_session() as session:
             province = _lock_and_get_province(session, session.get(BlocRow, bloc_id))
             if receipt := find_receipt_by_key(session, chain, blocs.ROTATED, act):
                 return receipt
 
-            scopes = build_role_scopes(province.standing_body_id, province.id)
-            step = _build_leader_rotation_step(session, bloc_id, year, leaders, members, scopes, act)
+            role_scopes = build_role_scopes(province.standing_body_id, province.id)
+            step = _build_leader_rotation_step(
+                session, bloc_id, year, leader_and_deputy_ids, member_ids, role_scopes, act
+            )
             head = lock_audit_chain(session, chain)
             _store_bloc_year(session, step.state)
             return append_audit_entry(session, head, step.entry, AuditFilterKeys(bloc_id=bloc_id))
@@ -290,8 +295,8 @@ def _build_leader_rotation_step(
     session: Session,
     bloc_id: str,
     year: int,
-    leaders: tuple[str, str],
-    members: tuple[str, ...],
+    leader_and_deputy_ids: tuple[str, str],
+    member_ids: tuple[str, ...],
     role_scopes: Scopes,
     act: Act,
 ) -> Step[BlocYear]:
@@ -299,44 +304,50 @@ def _build_leader_rotation_step(
         raise Unknown(noun="bloc", id=bloc_id)
 
     rows = session.scalars(select(BlocYearRow).where(BlocYearRow.bloc_id == bloc_id))
-    years = [from_row(row, BlocYear) for row in rows]
+    bloc_years = [from_row(row, BlocYear) for row in rows]
     units = read_unit_histories(session)
-    plan = blocs.get_or_derive_bloc_year(bloc_id, year, years, units, to_local_date(act.at))
-    leader_unit_id, deputy_unit_id = leaders
-    requested_year = replace(
-        plan,
+    bloc_year = blocs.get_or_derive_bloc_year(bloc_id, year, bloc_years, units, to_local_date(act.at))
+    leader_unit_id, deputy_unit_id = leader_and_deputy_ids
+    requested_bloc_year = replace(
+        bloc_year,
         leader_unit_id=leader_unit_id,
         deputy_unit_id=deputy_unit_id,
-        member_unit_ids=members or plan.member_unit_ids,
+        member_unit_ids=member_ids or bloc_year.member_unit_ids,
     )
 
     has_begun = session.get(RoundRow, build_round_id(bloc_id, year)) is not None
     stage = BlocYearStage.BEGUN if has_begun else BlocYearStage.PLANNED
-    members_of_other_blocs = session.scalars(_select_members_of_other_blocs(plan)).all() if members else ()
-    return blocs.set_bloc_leaders_and_members(requested_year, units, stage, role_scopes, act, members_of_other_blocs)
+    members_of_other_blocs = session.scalars(_select_members_of_other_blocs(bloc_year)).all() if member_ids else ()
+    return blocs.set_bloc_leaders_and_members(
+        requested_bloc_year, units, stage, role_scopes, act, members_of_other_blocs
+    )
 
 
-def _select_members_of_other_blocs(plan: BlocYear) -> Select[str]:
-    return select(BlocMemberRow.unit_id).where(BlocMemberRow.year == plan.year, BlocMemberRow.bloc_id != plan.bloc_id)
+def _select_members_of_other_blocs(bloc_year: BlocYear) -> Select[str]:
+    return select(BlocMemberRow.unit_id).where(
+        BlocMemberRow.year == bloc_year.year, BlocMemberRow.bloc_id != bloc_year.bloc_id
+    )
 
 
 def store_members_of_round(session: Session, step: Step[BlocRound]) -> None:
     """Copy a round's members and leaders to its bloc year, which determines permissions and the next year's plan."""
-    plan = describe_bloc_year(step.state)
+    bloc_year = describe_bloc_year(step.state)
     stage = BlocYearStage.PLANNED.value
-    head = lock_audit_chain(session, blocs.format_bloc_chain_name(plan.bloc_id))
-    _store_bloc_year(session, plan)
+    head = lock_audit_chain(session, blocs.format_bloc_chain_name(bloc_year.bloc_id))
+    _store_bloc_year(session, bloc_year)
     entry = replace(step.entry, chain=head.chain, tag=blocs.ROTATED, stage_from=stage, stage_to=stage)
-    entry = replace(entry, key=f"{step.state.chain}:{step.state.revision}", facts=blocs.build_bloc_year_facts(plan))
-    append_audit_entry(session, head, entry, AuditFilterKeys(bloc_id=plan.bloc_id))
+    entry = replace(
+        entry, key=f"{step.state.chain}:{step.state.revision}", facts=blocs.build_bloc_year_facts(bloc_year)
+    )
+    append_audit_entry(session, head, entry, AuditFilterKeys(bloc_id=bloc_year.bloc_id))
 
 
-def _store_bloc_year(session: Session, year: BlocYear) -> None:
-    session.merge(to_row(year, BlocYearRow))
+def _store_bloc_year(session: Session, bloc_year: BlocYear) -> None:
+    session.merge(to_row(bloc_year, BlocYearRow))
     member_table = BlocMemberRow
-    of_year = {"bloc_id": year.bloc_id, "year": year.year}
-    session.execute(delete(member_table).filter_by(**of_year))
-    session.add_all(member_table(unit_id=unit_id, **of_year) for unit_id in year.member_unit_ids)
+    bloc_year_key = {"bloc_id": bloc_year.bloc_id, "year": bloc_year.year}
+    session.execute(delete(member_table).filter_by(**bloc_year_key))
+    session.add_all(member_table(unit_id=unit_id, **bloc_year_key) for unit_id in bloc_year.member_unit_ids)
 
 
 _NO_PROVINCE = Province(id="", name="", standing_body_id="", standing_body_name="", council_id="")

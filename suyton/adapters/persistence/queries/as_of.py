@@ -81,10 +81,10 @@ def alias_nominations_as_of(day: date | None, *, open_only: bool = False) -> typ
     if day is None:
         return NominationRow
 
-    that_day = literal(day, Date())
-    conditions = [NominationHistoryRow.since <= that_day, NominationHistoryRow.until > that_day]
+    day_literal = literal(day, Date())
+    conditions = [NominationHistoryRow.since <= day_literal, NominationHistoryRow.until > day_literal]
     # Free text has no history outside the audit log, so that it can be erased.
-    past_columns: dict[str, ColumnElement[Any]] = {
+    past_columns_by_name: dict[str, ColumnElement[Any]] = {
         **_HISTORY_TABLE.columns,
         "id": _HISTORY_TABLE.columns.nomination_id,
         "reason": literal(""),
@@ -92,21 +92,25 @@ def alias_nominations_as_of(day: date | None, *, open_only: bool = False) -> typ
     if open_only:
         conditions = [
             ~NominationHistoryRow.is_closed,
-            spans(NominationHistoryRow.since, NominationHistoryRow.until, that_day),
+            spans(NominationHistoryRow.since, NominationHistoryRow.until, day_literal),
         ]
         # An expression that no index covers. Otherwise PostgreSQL scans all nominations, newest
         # first, expecting to fill the page soon, and on a quiet day it never does.
-        past_columns["proposed_at"] = func.coalesce(NominationHistoryRow.proposed_at, NominationHistoryRow.stage_since)
+        past_columns_by_name["proposed_at"] = func.coalesce(
+            NominationHistoryRow.proposed_at, NominationHistoryRow.stage_since
+        )
 
-    columns = (past_columns.get(column.key, column).label(column.key) for column in NominationRow.__table__.columns)
+    columns = (
+        past_columns_by_name.get(column.key, column).label(column.key) for column in NominationRow.__table__.columns
+    )
     # An outer join, so that a query that only counts can skip the nominations table.
-    past_rows = (
+    past_rows_query = (
         select(*columns)
         .outerjoin_from(NominationHistoryRow, NominationRow, NominationRow.id == NominationHistoryRow.nomination_id)
         # Redundant, but lets the indexes that begin with this column be used.
         .where(*conditions, NominationHistoryRow.proposed_at <= end_of_day(day))
     )
-    return aliased(NominationRow, past_rows.subquery("stood"), adapt_on_names=True)
+    return aliased(NominationRow, past_rows_query.subquery("stood"), adapt_on_names=True)
 
 
 # --- whole cases ----------------------------------------------------------------------------------
@@ -117,51 +121,51 @@ _HISTORY_COLUMNS = tuple(
 _HISTORY_FIELDS = tuple(field.name for field in fields(Nomination) if field.name in _HISTORY_COLUMNS)
 
 
-def select_past_columns(row: type[NominationRow]) -> Bundle[Any]:
+def select_past_columns(table: type[NominationRow]) -> Bundle[Any]:
     """Select the columns that :func:`read_past_nominations` needs."""
-    return Bundle("then", row.state, *(getattr(row, name) for name in _HISTORY_FIELDS))
+    return Bundle("then", table.state, *(getattr(table, name) for name in _HISTORY_FIELDS))
 
 
 def read_past_nominations(session: Session, rows: Iterable[Sequence[Any]], day: date) -> tuple[Nomination, ...]:
     """Reconstruct the states of these nominations as of the end of a day."""
     cases = [replace(state, **dict(zip(_HISTORY_FIELDS, past_values, strict=True))) for state, *past_values in rows]
-    logs = _read_entries_by_chain(session, [case.chain for case in cases])
-    return tuple(rewind_nomination(case, logs[case.chain], end_of_day(day)) for case in cases)
+    entries_by_chain = _read_entries_by_chain(session, [case.chain for case in cases])
+    return tuple(rewind_nomination(case, entries_by_chain[case.chain], end_of_day(day)) for case in cases)
 
 
 def _read_entries_by_chain(session: Session, chains: Sequence[str]) -> defaultdict[str, list[Entry]]:
-    logs: defaultdict[str, list[Entry]] = defaultdict(list)
+    entries_by_chain: defaultdict[str, list[Entry]] = defaultdict(list)
     for sealed_entry in read_chain_entries(session, *chains):
-        logs[sealed_entry.entry.chain].append(sealed_entry.entry)
-    return logs
+        entries_by_chain[sealed_entry.entry.chain].append(sealed_entry.entry)
+    return entries_by_chain
 
 
 # --- rounds, sittings, decisions and movements ----------------------------------------------------
 
 CASE_ROW_TYPES: dict[str, type[CaseRow]] = {"round": RoundRow, "sitting": SittingRow, "decision": DecisionRow}
 SNAPSHOT_ROWS: dict[str, type[CaseRow | MovementRow]] = {**CASE_ROW_TYPES, "movement": MovementRow}
-_CASE_TYPE_BY_ROW = {row: noun for noun, row in SNAPSHOT_ROWS.items()}
+_CASE_TYPE_BY_ROW = {table: case_type for case_type, table in SNAPSHOT_ROWS.items()}
 
 
-def build_audit_chain_id_column(row: type[CaseRow | MovementRow]) -> ColumnElement[str]:
-    return literal(f"{_CASE_TYPE_BY_ROW[row]}:").concat(row.id)
+def build_audit_chain_id_column(table: type[CaseRow | MovementRow]) -> ColumnElement[str]:
+    return literal(f"{_CASE_TYPE_BY_ROW[table]}:").concat(table.id)
 
 
-def build_state_column_as_of(row: type[CaseRow | MovementRow], day: date | None) -> ColumnElement[Any]:
+def build_state_column_as_of(table: type[CaseRow | MovementRow], day: date | None) -> ColumnElement[Any]:
     """Build the expression for each row's state, now or at the end of a day; NULL if unknown."""
     if day is None:
-        return row.state.expression
-    snapshots = select(type_coerce(CaseSnapshotRow.state, row.state.type)).where(
-        CaseSnapshotRow.chain == build_audit_chain_id_column(row), CaseSnapshotRow.since <= day
+        return table.state.expression
+    snapshots_query = select(type_coerce(CaseSnapshotRow.state, table.state.type)).where(
+        CaseSnapshotRow.chain == build_audit_chain_id_column(table), CaseSnapshotRow.since <= day
     )
-    last = snapshots.order_by(CaseSnapshotRow.since.desc()).limit(1)
-    return last.correlate(row).scalar_subquery()
+    last_snapshot_query = snapshots_query.order_by(CaseSnapshotRow.since.desc()).limit(1)
+    return last_snapshot_query.correlate(table).scalar_subquery()
 
 
-def select_case_states_as_of(row: type[CaseRow | MovementRow], day: date | None) -> Select[Any]:
+def select_case_states_as_of(table: type[CaseRow | MovementRow], day: date | None) -> Select[Any]:
     """Select the states of the cases that exist now, or existed at the end of a day."""
-    state = build_state_column_as_of(row, day)
-    return select(state).select_from(row).where(state.is_not(None))
+    state = build_state_column_as_of(table, day)
+    return select(state).select_from(table).where(state.is_not(None))
 
 
 # --- backfill from the audit log ------------------------------------------------------------------
@@ -176,7 +180,7 @@ class PastState:
 
     since: date
     until: date
-    last: Entry
+    last_entry: Entry
     stage_since: datetime
     proposed_at: datetime
 
@@ -197,7 +201,9 @@ def derive_end_of_day_states(entries: Sequence[Entry]) -> Iterator[PastState]:
             proposed_at = entry.at
         until = to_local_date(next_entry.at) if next_entry else FAR_FUTURE
         if until > since:
-            yield PastState(since=since, until=until, last=entry, stage_since=stage_since, proposed_at=proposed_at)
+            yield PastState(
+                since=since, until=until, last_entry=entry, stage_since=stage_since, proposed_at=proposed_at
+            )
 
 
 def backfill_missing_history(transactions: Transactions) -> None:
@@ -206,8 +212,8 @@ def backfill_missing_history(transactions: Transactions) -> None:
     It works in small transactions, so that users are not blocked. The audit log has no deadlines,
     sittings or numbers, so only the last period gets these, from the current row.
     """
-    last = ""
-    while last := _backfill_history_batch(transactions, last):
+    last_id = ""
+    while last_id := _backfill_history_batch(transactions, last_id):
         pass
 
 
@@ -216,30 +222,30 @@ def _backfill_history_batch(transactions: Transactions, after_id: str) -> str:
     has_history = select(NominationHistoryRow).where(NominationHistoryRow.nomination_id == NominationRow.id).exists()
     ids_query = select(NominationRow.id).where(NominationRow.id > after_id, ~has_history)
     with transactions.open_write_session() as session:
-        ids = session.scalars(ids_query.order_by(NominationRow.id).limit(BACKFILL_BATCH_SIZE)).all()
+        case_ids = session.scalars(ids_query.order_by(NominationRow.id).limit(BACKFILL_BATCH_SIZE)).all()
         # Lock the chains, so that a concurrent act is either read here or written afterwards.
-        chains = [f"nomination:{case_id}" for case_id in ids]
+        chains = [f"nomination:{case_id}" for case_id in case_ids]
         heads_query = select(ChainRow.chain).where(ChainRow.chain.in_(chains)).order_by(ChainRow.chain)
         session.execute(heads_query.with_for_update())
 
-        logs = _read_entries_by_chain(session, chains)
-        rows = session.scalars(select(NominationRow).where(NominationRow.id.in_(ids)))
+        entries_by_chain = _read_entries_by_chain(session, chains)
+        rows = session.scalars(select(NominationRow).where(NominationRow.id.in_(case_ids)))
         history_rows: list[dict[str, Any]] = []
         for row in rows:
-            history_rows += _build_history_rows(row, logs[f"nomination:{row.id}"])
+            history_rows += _build_history_rows(row, entries_by_chain[f"nomination:{row.id}"])
         if history_rows:
             session.connection().execute(insert(_HISTORY_TABLE), history_rows)
-        return ids[-1] if ids else ""
+        return case_ids[-1] if case_ids else ""
 
 
 def _build_history_rows(row: NominationRow, entries: Sequence[Entry]) -> Iterator[dict[str, Any]]:
     current_values = {name: getattr(row, name) for name in _HISTORY_COLUMNS}
     for period in derive_end_of_day_states(entries):
         past_values = {
-            "stage": period.last.stage_to,
+            "stage": period.last_entry.stage_to,
             "stage_since": period.stage_since,
             "proposed_at": period.proposed_at,
-            "is_closed": period.last.stage_to in CLOSED_STAGES,
+            "is_closed": period.last_entry.stage_to in CLOSED_STAGES,
             "is_held": False,
             **dict.fromkeys(("due_at", "decided_at")),
             **dict.fromkeys(("sitting_id", "decision_id", "decision_number", "outcome"), ""),

@@ -60,12 +60,12 @@ def _select_deeds_of_nominations(
     case_type: str, ids: Collection[str], visibility: Visibility
 ) -> Select[*tuple[Any, ...]]:
     id_column = _ID_COLUMNS[case_type]
-    achievement = NominationRow.state["achievement_name"].as_string()
-    query = select(id_column, achievement, NominationRow.year, NominationRow.is_school_year)
+    achievement_name = NominationRow.state["achievement_name"].as_string()
+    query = select(id_column, achievement_name, NominationRow.year, NominationRow.is_school_year)
 
     if not visibility.everything:
-        is_before_stand_in = NominationRow.sitting_id.in_(visibility.sitting_ids)
-        query = query.where(or_(*build_visibility_conditions(visibility), is_before_stand_in))
+        is_at_stand_ins_sitting = NominationRow.sitting_id.in_(visibility.sitting_ids)
+        query = query.where(or_(*build_visibility_conditions(visibility), is_at_stand_ins_sitting))
 
     if case_type == "nomination":
         return query.where(id_column.in_(ids))

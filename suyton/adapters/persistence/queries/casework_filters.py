@@ -24,12 +24,12 @@ def build_serving_officer_filter(at: datetime) -> tuple[ColumnElement[bool], ...
 
 def select_assigned_nomination_ids(at: datetime) -> Select[str]:
     """Select the nominations whose officer still serves."""
-    serves = exists().where(
+    is_officer_serving = exists().where(
         AppointmentRow.account_id == CaseworkRow.officer_id,
         AppointmentRow.scope_id == CaseworkRow.office_id,
         *build_serving_officer_filter(at),
     )
-    return select(CaseworkRow.id).where(serves)
+    return select(CaseworkRow.id).where(is_officer_serving)
 
 
 def select_own_nomination_ids(actor: Actor, at: datetime) -> Select[str]:

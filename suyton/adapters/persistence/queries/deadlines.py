@@ -10,10 +10,10 @@ from suyton.adapters.persistence.tables.cases import NominationRow
 from suyton.domain.nomination.procedure import IN_ROUND_STAGES, NominationStage
 
 
-def match_due_before(row: type[NominationRow], time: datetime, *, is_staff: bool) -> ColumnElement[bool]:
+def match_due_before(table: type[NominationRow], time: datetime, *, is_staff: bool) -> ColumnElement[bool]:
     """Match today's nominations that wait for a task which is due before this time."""
-    due_lists = select(TaskRow.subject).where(TaskRow.until < time, ~IS_INVITATION)
-    return or_(row.due_at < time, _build_awaited_chain(row, is_staff=is_staff).in_(due_lists))
+    due_chains_query = select(TaskRow.subject).where(TaskRow.until < time, ~IS_INVITATION)
+    return or_(table.due_at < time, _build_awaited_chain(table, is_staff=is_staff).in_(due_chains_query))
 
 
 def select_earliest_deadline(*, is_staff: bool) -> ColumnElement[datetime | None]:
@@ -30,11 +30,14 @@ def select_earliest_deadline(*, is_staff: bool) -> ColumnElement[datetime | None
     return type_coerce(deadline, own_deadline.type).label("earliest_deadline")
 
 
-def _build_awaited_chain(row: type[NominationRow], *, is_staff: bool) -> ColumnElement[str]:
-    """Only the province's central offices may see the tasks of a sitting or a decision."""
-    in_round = row.stage.in_(IN_ROUND_STAGES), literal("round:").concat(row.round_id)
-    central = (
-        (row.stage == NominationStage.IN_COUNCIL, literal("sitting:").concat(row.sitting_id)),
-        (row.stage == NominationStage.IN_SIGNING, literal("decision:").concat(row.decision_id)),
+def _build_awaited_chain(table: type[NominationRow], *, is_staff: bool) -> ColumnElement[str]:
+    """Build the chain of the round, sitting or decision that a nomination waits for; empty if there is none.
+
+    Only the province's central offices may see the tasks of a sitting or a decision.
+    """
+    round_branch = table.stage.in_(IN_ROUND_STAGES), literal("round:").concat(table.round_id)
+    staff_only_branches = (
+        (table.stage == NominationStage.IN_COUNCIL, literal("sitting:").concat(table.sitting_id)),
+        (table.stage == NominationStage.IN_SIGNING, literal("decision:").concat(table.decision_id)),
     )
-    return case(in_round, *(central if is_staff else ()), else_="")
+    return case(round_branch, *(staff_only_branches if is_staff else ()), else_="")

@@ -32,12 +32,17 @@ BATCH_SIZE = 500
 _NOT_COMPARED = {"state", "drawn_revision", "derived_by"}
 
 
-def find_differing_column(stored: CaseRow, state: Any) -> str | None:
+def find_differing_column(stored_row: CaseRow, state: Any) -> str | None:
     """Name the first column that is not what this version derives from the state."""
-    derived_values = vars(type(stored)(state=state))
-    names = (name for name in stored.__mapper__.columns.keys() if name in derived_values)  # noqa: SIM118 (it is no dict)
+    derived_values = vars(type(stored_row)(state=state))
+    column_names = (name for name in stored_row.__mapper__.columns.keys() if name in derived_values)  # noqa: SIM118 (it is no dict)
     return next(
-        (name for name in names if name not in _NOT_COMPARED and derived_values[name] != getattr(stored, name)), None
+        (
+            name
+            for name in column_names
+            if name not in _NOT_COMPARED and derived_values[name] != getattr(stored_row, name)
+        ),
+        None,
     )
 
 
@@ -46,8 +51,8 @@ def find_stale_columns(session: Session) -> Iterator[tuple[str, str]]:
     for case_type in CASE_TYPES:
         last_id = ""
         while batch := _read_cases_to_derive(session, case_type, last_id):
-            last_id = batch[-1][0].id
             for row, state in batch:
+                last_id = row.id
                 if state and (column := find_differing_column(row, state)):
                     yield f"{case_type}:{row.id}", column
 
@@ -59,8 +64,9 @@ def backfill_stale_columns(transactions: Transactions) -> None:
         while last_id is not None:
             with transactions.open_write_session() as session:
                 batch = _read_cases_to_derive(session, case_type, last_id, lock=True)
-                last_id = batch[-1][0].id if batch else None
+                last_id = None  # an empty batch ends the loop
                 for row, state in batch:
+                    last_id = row.id
                     if state:
                         row.derive_columns_from_state("state", state)
     _backfill_name_keys(transactions)
@@ -95,7 +101,7 @@ def _backfill_name_keys(transactions: Transactions) -> None:
     with transactions.open_read_session() as session:
         records = session.execute(select(table.id, table.name, table.name_key, table.plain_name_key)).all()
     for record_id, name, *stored_keys in records:
-        keys = {"name_key": build_name_key(name), "plain_name_key": build_plain_name_key(name)}
-        if stored_keys != [*keys.values()]:
+        expected_keys = {"name_key": build_name_key(name), "plain_name_key": build_plain_name_key(name)}
+        if stored_keys != [*expected_keys.values()]:
             with transactions.open_write_session() as session:
-                session.execute(update(table).filter_by(id=record_id, name=name).values(keys))
+                session.execute(update(table).filter_by(id=record_id, name=name).values(expected_keys))

@@ -18,9 +18,9 @@ from suyton.domain.nomination.state import Nomination
 MAX_COPIES = 20
 
 
-def _select_cases_using(files: set[str]) -> Select[str]:
+def _select_cases_using(file_hashes: set[str]) -> Select[str]:
     case_id = func.substr(DocumentUseRow.chain, len("nomination:") + 1)
-    return select(case_id).where(DocumentUseRow.sha256.in_(files), DocumentUseRow.chain.startswith("nomination:"))
+    return select(case_id).where(DocumentUseRow.sha256.in_(file_hashes), DocumentUseRow.chain.startswith("nomination:"))
 
 
 def select_possible_copies(case: Nomination, visibility: Visibility) -> Select[Nomination]:
@@ -34,11 +34,13 @@ def select_possible_copies(case: Nomination, visibility: Visibility) -> Select[N
     match_queries = [_select_cases_using(list_report_hashes(case))]
     if summary_hash := hash_summary(case.summary):
         match_queries.append(select(other_case.id).where(other_case.summary_hash == summary_hash))
-    ids_with_same_list = _select_cases_using({paper.sha256 for paper in case.dossier if paper.kind == "proposal_list"})
+    same_proposal_list_query = _select_cases_using(
+        {file.sha256 for file in case.dossier if file.kind == "proposal_list"}
+    )
     return (
         select(table.state)
         .where(table.id.in_(union(*match_queries)), *build_visibility_conditions(visibility))
-        .where(or_(table.year < case.year, (table.unit_id != case.unit_id) & table.id.not_in(ids_with_same_list)))
+        .where(or_(table.year < case.year, (table.unit_id != case.unit_id) & table.id.not_in(same_proposal_list_query)))
         .order_by(table.year.desc(), table.sort_name)
         .limit(MAX_COPIES)
     )

@@ -88,10 +88,10 @@ class NominationFilter:
 
 
 def build_officer_filter(
-    whose: OfficerFilter | None, actor: Actor, at: datetime, visibility: Visibility
+    officer_filter: OfficerFilter | None, actor: Actor, at: datetime, visibility: Visibility
 ) -> tuple[OfficerFilter, Actor, datetime] | None:
     """Build ``NominationFilter.officer``; return None unless the reader is provincial staff."""
-    return (whose, actor, at) if whose and visibility.is_provincial_staff else None
+    return (officer_filter, actor, at) if officer_filter and visibility.is_provincial_staff else None
 
 
 def choose_count_source(
@@ -121,99 +121,101 @@ def choose_current_or_past_table(filters: NominationFilter) -> type[NominationRo
 
 
 def build_nomination_conditions(
-    filters: NominationFilter, row: type[NominationRow] = NominationRow
+    filters: NominationFilter, table: type[NominationRow] = NominationRow
 ) -> list[ColumnElement[bool]]:
-    return [*build_count_table_conditions(filters, row), *_build_non_count_table_filters(filters, row)]
+    return [*build_count_table_conditions(filters, table), *_build_non_count_table_filters(filters, table)]
 
 
 def build_count_table_conditions(
-    filters: NominationFilter, row: type[NominationRow] | type[NominationCountRow]
+    filters: NominationFilter, table: type[NominationRow] | type[NominationCountRow]
 ) -> list[ColumnElement[bool]]:
     """Build a nomination filter's conditions on the columns that the precomputed counts table has too.
 
-    ``row`` is the table to filter: the nominations, current or past, or their counts. Empty values do not filter.
+    ``table`` is the table to filter: the nominations, current or past, or their counts. Empty values do not filter.
     """
     filter_values_by_column = {
-        row.bloc_id: filters.bloc_id,
+        table.bloc_id: filters.bloc_id,
         # If awards of merged units count for their successors, `_build_non_count_table_filters` matches the unit.
-        row.unit_id: "" if filters.credits_successor_units else filters.unit_id,
-        row.award_id: filters.award_id,
-        row.year: filters.year,
-        row.kind: filters.kind,
-        row.subject_kind: filters.subject_kind,
+        table.unit_id: "" if filters.credits_successor_units else filters.unit_id,
+        table.award_id: filters.award_id,
+        table.year: filters.year,
+        table.kind: filters.kind,
+        table.subject_kind: filters.subject_kind,
     }
     conditions: list[ColumnElement[bool]] = [
         column == value for column, value in filter_values_by_column.items() if value
     ]
 
     if filters.stages:
-        conditions.append(row.stage.in_(filters.stages))
+        conditions.append(table.stage.in_(filters.stages))
         if filters.on and CLOSED_STAGES.issuperset(filters.stages):
             # The stages imply this condition, but a query on a past day needs it to use the index on closed cases.
-            conditions.append(and_(cast(type[NominationRow], row).is_closed))
+            conditions.append(and_(cast(type[NominationRow], table).is_closed))
     if filters.unit_ids:
-        conditions.append(row.unit_id.in_(filters.unit_ids))
+        conditions.append(table.unit_id.in_(filters.unit_ids))
     if filters.is_open:
         # The partial index on open cases is used only for `NOT is_closed`. The counts table lacks that column.
-        is_counts_table = row is NominationCountRow
-        nomination_table = cast(type[NominationRow], row)
-        conditions.append(row.stage.not_in(CLOSED_STAGES) if is_counts_table else ~nomination_table.is_closed)
+        is_counts_table = table is NominationCountRow
+        nomination_table = cast(type[NominationRow], table)
+        conditions.append(table.stage.not_in(CLOSED_STAGES) if is_counts_table else ~nomination_table.is_closed)
     if filters.visible_to is not None:
-        conditions += build_visibility_conditions(filters.visible_to, row)
+        conditions += build_visibility_conditions(filters.visible_to, table)
     return conditions
 
 
-def _build_non_count_table_filters(filters: NominationFilter, row: type[NominationRow]) -> list[ColumnElement[bool]]:
+def _build_non_count_table_filters(filters: NominationFilter, table: type[NominationRow]) -> list[ColumnElement[bool]]:
     """Build a nomination filter's conditions that the precomputed counts table cannot answer."""
-    conditions = build_nomination_text_search(filters.text, filters.units, row)
+    conditions = build_nomination_text_search(filters.text, filters.units, table)
     if filters.ids:
-        conditions.append(row.id.in_(filters.ids))
+        conditions.append(table.id.in_(filters.ids))
     if filters.unit_id and filters.credits_successor_units:
         merged_unit_ids = [
             unit_id for unit_id, _, successor_id in filters.units.successions if successor_id == filters.unit_id
         ]
-        conditions.append(row.unit_id.in_([filters.unit_id, *merged_unit_ids]))  # an index serves this
-        conditions.append(build_credited_unit_column(filters.units, row) == filters.unit_id)
+        conditions.append(table.unit_id.in_([filters.unit_id, *merged_unit_ids]))  # an index serves this
+        conditions.append(build_credited_unit_column(filters.units, table) == filters.unit_id)
 
     columns_and_values = (
-        (row.round_id, filters.round_id),
-        (row.occupation, filters.occupation),
-        (row.honoured_name, filters.honoured_name),
-        (row.is_closed, filters.is_closed),
+        (table.round_id, filters.round_id),
+        (table.occupation, filters.occupation),
+        (table.honoured_name, filters.honoured_name),
+        (table.is_closed, filters.is_closed),
     )
     conditions += [column == value for column, value in columns_and_values if value]
     if filters.is_free:
-        conditions.append(~row.is_held)
+        conditions.append(~table.is_held)
     if filters.achievement_id:
-        achievement = row.state["achievement_id"].as_string()
-        conditions.append(achievement == filters.achievement_id)
+        achievement_id_column = table.state["achievement_id"].as_string()
+        conditions.append(achievement_id_column == filters.achievement_id)
 
     if filters.late is not None:
-        conditions.append(match_nominations_due_before(filters, row, filters.late))
+        conditions.append(match_nominations_due_before(filters, table, filters.late))
     if filters.due_from is not None:
-        conditions.append(~match_nominations_due_before(filters, row, filters.due_from))
+        conditions.append(~match_nominations_due_before(filters, table, filters.due_from))
     if filters.awaits is not None:
         actor, at = filters.awaits
-        task_subjects_query = select(TaskRow.subject).where(build_recipient_filter(actor, at, TaskRow))
-        conditions.append(literal("nomination:").concat(row.id).in_(task_subjects_query))
-    conditions += _build_officer_conditions(row, *filters.officer) if filters.officer else []
+        task_chains_query = select(TaskRow.subject).where(build_recipient_filter(actor, at, TaskRow))
+        conditions.append(literal("nomination:").concat(table.id).in_(task_chains_query))
+    conditions += _build_officer_conditions(table, *filters.officer) if filters.officer else []
 
-    for report_line in filters.counted:
-        conditions += [_is_any_of(getattr(row, name), values) for name, values in report_line.narrows.items()]
+    for report_row in filters.counted:
+        conditions += [
+            _is_any_of(getattr(table, column_name), values) for column_name, values in report_row.narrows.items()
+        ]
     if filters.decided is not None:
         first_day, last_day = filters.decided
         day_after_period = last_day + timedelta(days=1)
-        conditions.append(row.decided_at >= start_of_day(first_day))
-        conditions.append(row.decided_at < start_of_day(day_after_period))
+        conditions.append(table.decided_at >= start_of_day(first_day))
+        conditions.append(table.decided_at < start_of_day(day_after_period))
     return conditions
 
 
 def match_nominations_due_before(
-    filters: NominationFilter, row: type[NominationRow], time: datetime
+    filters: NominationFilter, table: type[NominationRow], time: datetime
 ) -> ColumnElement[bool]:
     if filters.on:  # only a nomination's own deadline is kept for past days
-        return row.due_at < time
-    return match_due_before(row, time, is_staff=(filters.visible_to or EVERYTHING).is_provincial_staff)
+        return table.due_at < time
+    return match_due_before(table, time, is_staff=(filters.visible_to or EVERYTHING).is_provincial_staff)
 
 
 def _is_any_of(column: ColumnElement[Any], values: tuple[str | None, ...]) -> ColumnElement[bool]:
@@ -222,20 +224,20 @@ def _is_any_of(column: ColumnElement[Any], values: tuple[str | None, ...]) -> Co
 
 
 def _build_officer_conditions(
-    row: type[NominationRow], whose: OfficerFilter, actor: Actor, at: datetime
+    table: type[NominationRow], officer_filter: OfficerFilter, actor: Actor, at: datetime
 ) -> list[ColumnElement[bool]]:
-    if whose is OfficerFilter.MINE:
-        return [row.id.in_(select_own_nomination_ids(actor, at))]
-    return [~row.is_closed, row.id.not_in(select_assigned_nomination_ids(at))]
+    if officer_filter is OfficerFilter.MINE:
+        return [table.id.in_(select_own_nomination_ids(actor, at))]
+    return [~table.is_closed, table.id.not_in(select_assigned_nomination_ids(at))]
 
 
-def build_credited_unit_column(units: UnitHistories, row: type[NominationRow]) -> ColumnElement[str]:
+def build_credited_unit_column(units: UnitHistories, table: type[NominationRow]) -> ColumnElement[str]:
     """Build the SQL expression for the unit credited with an award: after a merger, the successor."""
-    whens = [
-        (and_(row.unit_id == unit_id, row.decided_at >= start_of_day(day)), to)
-        for unit_id, day, to in reversed(units.successions)
+    branches = [
+        (and_(table.unit_id == unit_id, table.decided_at >= start_of_day(merged_on)), successor_id)
+        for unit_id, merged_on, successor_id in reversed(units.successions)
     ]
-    return case(*whens, else_=row.unit_id)
+    return case(*branches, else_=table.unit_id)
 
 
 def build_word_search_conditions(column: InstrumentedAttribute[str], text: str) -> list[ColumnElement[bool]]:
@@ -244,7 +246,7 @@ def build_word_search_conditions(column: InstrumentedAttribute[str], text: str) 
 
 
 def build_nomination_text_search(
-    text: str, units: UnitHistories, row: type[NominationRow] = NominationRow
+    text: str, units: UnitHistories, table: type[NominationRow] = NominationRow
 ) -> list[ColumnElement[bool]]:
     """Build conditions that find each word in a nomination, or in another name of its unit."""
     names_by_unit_id = {
@@ -252,9 +254,9 @@ def build_nomination_text_search(
     }
     words = _split_search_words(text)
     conditions = []
-    for word, is_in_nomination in zip(words, build_word_search_conditions(row.search_text, text), strict=True):
+    for word, is_in_nomination in zip(words, build_word_search_conditions(table.search_text, text), strict=True):
         unit_ids = [unit_id for unit_id, names in names_by_unit_id.items() if word in names]
-        conditions.append(or_(is_in_nomination, row.unit_id.in_(unit_ids)) if unit_ids else is_in_nomination)
+        conditions.append(or_(is_in_nomination, table.unit_id.in_(unit_ids)) if unit_ids else is_in_nomination)
     return conditions
 
 

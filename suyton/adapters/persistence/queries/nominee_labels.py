@@ -31,15 +31,17 @@ def read_nominee_labels(session: Session, labels: Mapping[str, str]) -> dict[str
         query.join(record_table, record_table.id == _SUBJECT_ID).where(NominationRow.id.in_(namesake_ids))
     ).all()
 
-    nominee_keys = {}
+    nominee_keys_by_case_id = {}
     labels_by_nominee = {}
     details_by_nominee = {}
-    for case_id, subject_id, workplace, post, birth, staff_number in rows:
-        nominee_key = f"{subject_id} {labels[case_id]}"
-        nominee_keys[case_id] = nominee_key
+    for case_id, record_id, workplace, job_title, birth, staff_number in rows:
+        nominee_key = f"{record_id} {labels[case_id]}"
+        nominee_keys_by_case_id[case_id] = nominee_key
         labels_by_nominee[nominee_key] = labels[case_id]
         birth_year = birth[:4]
-        details_by_nominee[nominee_key] = (workplace, post or "", birth_year, staff_number)
+        details_by_nominee[nominee_key] = (workplace, job_title or "", birth_year, staff_number)
 
     distinct_labels = tell_namesakes_apart(labels_by_nominee, details_by_nominee)
-    return dict(labels) | {case_id: distinct_labels[nominee_key] for case_id, nominee_key in nominee_keys.items()}
+    return dict(labels) | {
+        case_id: distinct_labels[nominee_key] for case_id, nominee_key in nominee_keys_by_case_id.items()
+    }

@@ -48,22 +48,24 @@ class Found:
 class Search(Queries):
     def search_everything(self, text: str, visibility: Visibility, limit: int = 20) -> tuple[Found, ...]:
         """Search for all words, ignoring case and diacritics; rank exact names first, then newer cases."""
-        words = " ".join(fold_for_search(text).split())
-        if not words:
+        folded_query = " ".join(fold_for_search(text).split())
+        if not folded_query:
             return ()
 
         with self._transactions.open_read_session() as session:
             units = read_unit_histories(session)
             results = [
-                *_search_units(units, words),
-                *_search_rows_by_name(session, "bloc", BlocRow, words),
-                *(_search_accounts(session, words, visibility) if visibility.is_provincial_staff else ()),
-                *_search_cases(session, words, units, visibility, limit),
+                *_search_units(units, folded_query),
+                *_search_rows_by_name(session, "bloc", BlocRow, folded_query),
+                *(_search_accounts(session, folded_query, visibility) if visibility.is_provincial_staff else ()),
+                *_search_cases(session, folded_query, units, visibility, limit),
             ]
-            if _DECISION_NUMBER.fullmatch(words):
-                former_number_results = map(_build_decision_result, _find_by_former_number(session, words, visibility))
+            if _DECISION_NUMBER.fullmatch(folded_query):
+                former_number_results = map(
+                    _build_decision_result, _find_by_former_number(session, folded_query, visibility)
+                )
                 results += [result for result in former_number_results if result not in results]
-        return tuple(sorted(results, key=lambda result: _rank_search_result(result, words))[:limit])
+        return tuple(sorted(results, key=lambda result: _rank_search_result(result, folded_query))[:limit])
 
     def find_decisions_by_number(self, number: str, visibility: Visibility, year: int = 0) -> tuple[Found, ...]:
         """Find the decisions with this number, however it is typed.
@@ -78,21 +80,21 @@ class Search(Queries):
         )
         with self._transactions.open_read_session() as session:
             rows = [row for row in session.scalars(query) if _has_typed_decision_symbol(row.number, number)]
-            matches = _filter_decisions_by_year(rows, year) if year else rows
-            if not matches:
+            matching_rows = _filter_decisions_by_year(rows, year) if year else rows
+            if not matching_rows:
                 renumbered_rows = _find_by_former_number(session, number, visibility)
-                matches = _filter_decisions_by_year(renumbered_rows, year) or rows or renumbered_rows
-            return tuple(map(_build_decision_result, matches))
+                matching_rows = _filter_decisions_by_year(renumbered_rows, year) or rows or renumbered_rows
+            return tuple(map(_build_decision_result, matching_rows))
 
     def search_honoured_names(self, phrases: Iterable[str], visibility: Visibility) -> dict[str, str]:
         """Find honoured people and households whose cases contain one of these phrases.
 
         Map each name to itself, and a corrected spelling to the right one, unless somebody else is spelled so.
         """
-        matches = [
+        phrase_conditions = [
             NominationRow.search_text.contains(f" {fold_for_search(phrase)}", autoescape=True) for phrase in phrases
         ]
-        if not matches:
+        if not phrase_conditions:
             return {}
 
         first_spelling = func.coalesce(
@@ -100,7 +102,7 @@ class Search(Queries):
             NominationRow.state["nominated_name"].as_string(),
         )
         query = select(NominationRow.honoured_name, first_spelling).where(
-            or_(*matches),
+            or_(*phrase_conditions),
             NominationRow.honoured_name != NominationRow.unit_name,
             *build_visibility_conditions(visibility),
         )
@@ -114,10 +116,10 @@ class Search(Queries):
         ids_by_type = group_chain_ids_by_type(chains)
         results: list[Found] = []
         with self._transactions.open_read_session() as session:
-            for case_type, (row, to_result) in _RESULT_BUILDERS.items():
+            for case_type, (table, to_result) in _RESULT_BUILDERS.items():
                 if case_type in ids_by_type:
-                    query = select(row).where(
-                        row.id.in_(ids_by_type[case_type]), *build_visibility_conditions(visibility, row)
+                    query = select(table).where(
+                        table.id.in_(ids_by_type[case_type]), *build_visibility_conditions(visibility, table)
                     )
                     results += map(to_result, session.scalars(query))
         return {result.subject: result for result in results}
@@ -129,7 +131,7 @@ _DECISION_NUMBER = re.compile(r"[0-9]{1,9}(/\S+)?")
 
 def _build_decision_number_condition(column: ColumnElement[str], number: str) -> ColumnElement[bool]:
     digits = int(number.partition("/")[0])
-    return or_(*(column.startswith(f"{digits:{form}}/") for form in ("", "02")))
+    return or_(*(column.startswith(prefix) for prefix in (f"{digits}/", f"{digits:02}/")))
 
 
 def _has_typed_decision_symbol(decision_number: str, typed_number: str) -> bool:
@@ -143,8 +145,8 @@ def _filter_decisions_by_year(rows: Iterable[DecisionRow], year: int) -> list[De
 
 def _find_by_former_number(session: Session, number: str, visibility: Visibility) -> list[DecisionRow]:
     """Find the decisions that once had this number, according to the audit log."""
-    facts = type_coerce(EntryRow.facts, JSON)
-    number_columns = [facts[name].as_string() for name in ("number", "number_before")]
+    details = type_coerce(EntryRow.facts, JSON)
+    number_columns = [details[name].as_string() for name in ("number", "number_before")]
     query = (
         select(DecisionRow, *number_columns)
         .join(EntryRow, DecisionRow.id == func.substr(EntryRow.chain, len("decision:") + 1))
@@ -152,67 +154,73 @@ def _find_by_former_number(session: Session, number: str, visibility: Visibility
         .where(or_(*(_build_decision_number_condition(column, number) for column in number_columns)))
         .order_by(DecisionRow.id)
     )
-    rows = {
+    rows_by_id = {
         row.id: row
         for row, logged_number, number_before in session.execute(query)
         if _has_typed_decision_symbol(logged_number or number_before, number)
     }
-    return list(rows.values())
+    return list(rows_by_id.values())
 
 
-def _rank_search_result(found: Found, words: str) -> int:
+def _rank_search_result(result: Found, folded_query: str) -> int:
     """Rank a result: 0 for an exact name, 1 for a prefix, 2 for a substring, otherwise 3."""
-    names = [fold_for_search(name) for name in (found.title, *map(str, found.facts.values()))]
-    fits = (words in names, any(name.startswith(words) for name in names), any(words in name for name in names))
-    return next((rank for rank, fit in enumerate(fits) if fit), len(fits))
+    names = [fold_for_search(name) for name in (result.title, *map(str, result.facts.values()))]
+    matches_by_rank = (
+        folded_query in names,
+        any(name.startswith(folded_query) for name in names),
+        any(folded_query in name for name in names),
+    )
+    return next((rank for rank, is_match in enumerate(matches_by_rank) if is_match), len(matches_by_rank))
 
 
-def _contains_all_words(words: str, *names: str) -> bool:
+def _contains_all_words(folded_query: str, *names: str) -> bool:
     search_text = fold_for_search(" ".join(names))
-    return all(word in search_text for word in words.split())
+    return all(word in search_text for word in folded_query.split())
 
 
-def _search_units(units: UnitHistories, words: str) -> Iterator[Found]:
+def _search_units(units: UnitHistories, folded_query: str) -> Iterator[Found]:
     """Find units by any name they ever had. The result shows the latest name."""
     for unit in units.by_id.values():
-        if _contains_all_words(words, unit.unit_id, *unit.all_names):
+        if _contains_all_words(folded_query, unit.unit_id, *unit.all_names):
             names = [unit.founding_name, *(renaming.name for renaming in unit.names)]
             *former_names, latest_name = names
-            former_name = next((name for name in former_names if _contains_all_words(words, name)), "")
-            facts = {"before": former_name} if former_name and not _contains_all_words(words, latest_name) else {}
+            former_name = next((name for name in former_names if _contains_all_words(folded_query, name)), "")
+            facts = (
+                {"before": former_name} if former_name and not _contains_all_words(folded_query, latest_name) else {}
+            )
             yield Found("unit", unit.unit_id, latest_name, facts)
 
 
-def _search_accounts(session: Session, words: str, visibility: Visibility) -> Iterator[Found]:
+def _search_accounts(session: Session, folded_query: str, visibility: Visibility) -> Iterator[Found]:
     """Find accounts in the provinces in which the reader is provincial staff."""
     conditions = () if visibility.everything else [AccountRow.id.in_(select_visible_account_ids(visibility))]
-    return _search_rows_by_name(session, "account", AccountRow, words, *conditions)
+    return _search_rows_by_name(session, "account", AccountRow, folded_query, *conditions)
 
 
 def _search_rows_by_name(
     session: Session,
-    subject_type: str,
+    result_type: str,
     row_type: type[BlocRow] | type[AccountRow],
-    words: str,
+    folded_query: str,
     *conditions: ColumnElement[bool],
 ) -> Iterator[Found]:
     query = select(row_type.id, row_type.name).where(*conditions).order_by(row_type.name)
-    for subject_id, name in session.execute(query):
-        if _contains_all_words(words, subject_id, name):
-            yield Found(subject_type, subject_id, name)
+    for row_id, name in session.execute(query):
+        if _contains_all_words(folded_query, row_id, name):
+            yield Found(result_type, row_id, name)
 
 
 def _search_cases(
-    session: Session, words: str, units: UnitHistories, visibility: Visibility, limit: int
+    session: Session, folded_query: str, units: UnitHistories, visibility: Visibility, limit: int
 ) -> Iterator[Found]:
     """Find the newest cases of each kind that contain the words."""
 
     def find_newest_matches(row_type: type[CaseRow], sort_column: InstrumentedAttribute[Any]) -> Iterable[Any]:
         if row_type is NominationRow:
-            matches = build_nomination_text_search(words, units)
+            text_conditions = build_nomination_text_search(folded_query, units)
         else:
-            matches = build_word_search_conditions(row_type.search_text, words)
-        query = select(row_type).where(*matches, *build_visibility_conditions(visibility, row_type))
+            text_conditions = build_word_search_conditions(row_type.search_text, folded_query)
+        query = select(row_type).where(*text_conditions, *build_visibility_conditions(visibility, row_type))
         return session.scalars(query.order_by(sort_column.desc(), row_type.id).limit(limit))
 
     yield from map(_build_round_result, find_newest_matches(RoundRow, RoundRow.year))

@@ -26,7 +26,7 @@ def load_round_sitting_or_decision(session: Session, chain: str) -> ListCase | N
 
 def get_nomination_update_progress(session: Session, chain: str) -> PlacingProgress:
     case = load_round_sitting_or_decision(session, chain)
-    return read_placing_progress(session, case) if case else PlacingProgress(0, 0)
+    return read_placing_progress(session, case) if case else PlacingProgress(placed=0, total=0)
 
 
 def read_placing_progress(session: Session, case: ListCase) -> PlacingProgress:
@@ -40,4 +40,4 @@ def read_placing_progress(session: Session, case: ListCase) -> PlacingProgress:
 
     listed_chains = {f"nomination:{nomination_id}" for nomination_id in nomination_ids}
     pending_chains = list_awaited_receivers(session, case.chain)
-    return PlacingProgress(len(listed_chains - pending_chains), len(listed_chains | pending_chains))
+    return PlacingProgress(placed=len(listed_chains - pending_chains), total=len(listed_chains | pending_chains))

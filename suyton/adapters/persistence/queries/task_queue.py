@@ -101,8 +101,8 @@ class Todos(Queries):
         category: TodoCategory = TodoCategory(),
         order: CaseOrder = CaseOrder.DUE,
         *,
-        turned: bool = False,
-        start: int = 0,
+        reverse: bool = False,
+        offset: int = 0,
         limit: int | None = None,
     ) -> tuple[Todo, ...]:
         """List the user's tasks.
@@ -110,8 +110,8 @@ class Todos(Queries):
         By default, exceptional achievements come first, then tasks by deadline, and tasks that await an agency's
         answer come last.
         """
-        columns = _ORDERS.get(order, _ORDERS[CaseOrder.DUE])
-        sort_order = [column.desc() if turned else column.asc() for column in columns]
+        sort_columns = _ORDERS.get(order, _ORDERS[CaseOrder.DUE])
+        sort_order = [column.desc() if reverse else column.asc() for column in sort_columns]
 
         # Choose the page first, without joining the cases if possible: there may be thousands.
         needs_join = order is CaseOrder.NAME or category.award_id
@@ -119,7 +119,7 @@ class Todos(Queries):
         task_ids_query = task_ids_query.where(
             build_recipient_filter(actor, at, TaskRow), *_build_todo_conditions(category, actor, at)
         )
-        page_ids_query = task_ids_query.order_by(*sort_order).offset(start).limit(limit)
+        page_ids_query = task_ids_query.order_by(*sort_order).offset(offset).limit(limit)
 
         casework_query = select_assigned_nomination_ids(at).where(_IS_CASEWORK, CaseworkRow.id == _TASK_NOMINATION_ID)
         officer_id_query = casework_query.with_only_columns(CaseworkRow.officer_id).scalar_subquery()
@@ -129,17 +129,18 @@ class Todos(Queries):
             return tuple(_add_awaited_agencies(session, _read_todos(session, query)))
 
     def count_by_category(self, actor: Actor, at: datetime) -> Counter[TodoCategory]:
+        """Count the user's tasks. The flags are in the order of the fields of `TodoCategory`."""
         flags = TaskRow.until < at, _match_own_tasks(actor, at), _AWAITS_AGENCY, _match_unassigned_tasks(at)
         category_columns: tuple[Any, ...] = (
             TaskRow.act,
             func.coalesce(NominationRow.award_id, ""),
             *(case((flag, 1), else_=0) for flag in flags),
         )
-        labelled_columns = [column.label(f"sort_{number}") for number, column in enumerate(category_columns)]
-        tasks = (
+        labelled_columns = [column.label(f"sort_{position}") for position, column in enumerate(category_columns)]
+        tasks_subquery = (
             _join_nominations(select(*labelled_columns)).where(build_recipient_filter(actor, at, TaskRow)).subquery()
         )
-        query = select(*tasks.c, func.count()).group_by(*tasks.c)
+        query = select(*tasks_subquery.c, func.count()).group_by(*tasks_subquery.c)
         return Counter(
             {
                 TodoCategory(act, award_id, *map(bool, flags)): count
@@ -161,8 +162,8 @@ def _match_unassigned_tasks(at: datetime) -> ColumnElement[bool]:
 
 
 def _join_nominations(statement: Select[Any]) -> Select[Any]:
-    is_its_own = and_(TaskRow.subject.startswith("nomination:"), NominationRow.id == _TASK_NOMINATION_ID)
-    return statement.select_from(TaskRow).outerjoin(NominationRow, is_its_own)
+    is_tasks_nomination = and_(TaskRow.subject.startswith("nomination:"), NominationRow.id == _TASK_NOMINATION_ID)
+    return statement.select_from(TaskRow).outerjoin(NominationRow, is_tasks_nomination)
 
 
 def _build_todo_conditions(filters: TodoCategory, actor: Actor, at: datetime) -> Iterable[ColumnElement[bool]]:
@@ -194,17 +195,17 @@ def _read_todos(session: Session, query: Select[*tuple[Any, ...]]) -> list[Todo]
 
 def _add_awaited_agencies(session: Session, todos: list[Todo]) -> Iterable[Todo]:
     """Add to each appraisal task the ids of the agencies that have yet to answer on its nomination."""
-    subjects = {todo.task.subject for todo in todos if todo.task.act == NominationAct.PASS_APPRAISAL}
-    agencies_by_subject: dict[str, tuple[str, ...]] = {}
-    if subjects:
+    chains = {todo.task.subject for todo in todos if todo.task.act == NominationAct.PASS_APPRAISAL}
+    agency_ids_by_chain: dict[str, tuple[str, ...]] = {}
+    if chains:
         query = select(TaskRow.subject, TaskRow.scope_id).where(
-            TaskRow.subject.in_(subjects), TaskRow.role == Role.AGENCY_OFFICER
+            TaskRow.subject.in_(chains), TaskRow.role == Role.AGENCY_OFFICER
         )
-        for subject, agency_id in session.execute(query.order_by(TaskRow.id)):
-            agencies_by_subject[subject] = (*agencies_by_subject.get(subject, ()), agency_id)
+        for chain, agency_id in session.execute(query.order_by(TaskRow.id)):
+            agency_ids_by_chain[chain] = (*agency_ids_by_chain.get(chain, ()), agency_id)
 
     return (
-        replace(todo, agencies=agencies_by_subject.get(todo.task.subject, ()))
+        replace(todo, agencies=agency_ids_by_chain.get(todo.task.subject, ()))
         if todo.task.act == NominationAct.PASS_APPRAISAL
         else todo
         for todo in todos

@@ -65,27 +65,27 @@ EVERYTHING = Visibility(everything=True)
 
 
 def build_visibility_conditions(
-    visibility: Visibility, row: type[CaseRow] | type[NominationCountRow] = NominationRow
+    visibility: Visibility, table: type[CaseRow] | type[NominationCountRow] = NominationRow
 ) -> list[ColumnElement[bool]]:
     """Build SQL conditions for visible cases, mirroring ``api/services/visibility.py``."""
     if visibility.everything:
         return []
-    if row is RoundRow:
+    if table is RoundRow:
         return [or_(RoundRow.id.in_(visibility.round_ids), RoundRow.bloc_id.in_(select_visible_bloc_ids(visibility)))]
-    if row is SittingRow:
+    if table is SittingRow:
         return [or_(SittingRow.province_id.in_(visibility.province_ids), SittingRow.id.in_(visibility.sitting_ids))]
-    if row is DecisionRow:
-        is_central = DecisionRow.province_id.in_(visibility.province_ids)
+    if table is DecisionRow:
+        is_readers_province = DecisionRow.province_id.in_(visibility.province_ids)
         is_issued = DecisionRow.stage == DecisionStage.ISSUED
-        return [or_(is_issued, is_central)]
-    if row is NominationCountRow:
+        return [or_(is_issued, is_readers_province)]
+    if table is NominationCountRow:
         is_of_round = tuple_(NominationCountRow.year, NominationCountRow.bloc_id).in_(
             [split_round_id(round_id) for round_id in visibility.round_ids]
         )
         return [or_(NominationCountRow.unit_id.in_(visibility.unit_ids), is_of_round)]
-    cases = cast(type[NominationRow], row)
-    is_of_unit = cases.unit_id.in_(visibility.unit_ids)
-    return [or_(is_of_unit, cases.round_id.in_(visibility.round_ids))]
+    nomination_table = cast(type[NominationRow], table)
+    is_of_unit = nomination_table.unit_id.in_(visibility.unit_ids)
+    return [or_(is_of_unit, nomination_table.round_id.in_(visibility.round_ids))]
 
 
 def select_visible_bloc_ids(visibility: Visibility) -> Select[str]:
@@ -96,7 +96,9 @@ def select_visible_bloc_ids(visibility: Visibility) -> Select[str]:
 def select_visible_account_ids(visibility: Visibility) -> Select[str]:
     """Select the accounts with a past, present or future office in the reader's provinces."""
     is_readers_province = ProvinceRow.id.in_(visibility.province_ids)
-    bodies = (ProvinceRow.id, ProvinceRow.standing_body_id, ProvinceRow.council_id)
-    units = select(UnitRow.id).where(UnitRow.province_id.in_(visibility.province_ids))
-    scopes = union(units, *(select(body).where(is_readers_province) for body in bodies))
-    return select(AppointmentRow.account_id).where(AppointmentRow.scope_id.in_(scopes)).distinct()
+    scope_columns = (ProvinceRow.id, ProvinceRow.standing_body_id, ProvinceRow.council_id)
+    unit_ids_query = select(UnitRow.id).where(UnitRow.province_id.in_(visibility.province_ids))
+    scope_ids_query = union(
+        unit_ids_query, *(select(scope_column).where(is_readers_province) for scope_column in scope_columns)
+    )
+    return select(AppointmentRow.account_id).where(AppointmentRow.scope_id.in_(scope_ids_query)).distinct()

@@ -33,13 +33,13 @@ def list_records_with_possible_copies(session: Session, unit_ids: Collection[str
     These are linked records, and records with several awards of which at least one was not imported.
     """
     is_confirmed = FactRow.standing == FactStanding.CONFIRMED
-    mixed_records = (
+    several_awards_query = (
         _select_honours(unit_ids)
         .where(FactRow.standing.in_(JUDGED_FACT_STATUSES))
         .group_by(FactRow.subject_id)
         .having(func.count() > 1, func.count(case((is_confirmed, 1))) > 0, func.count(case((~_IS_IMPORTED, 1))) > 0)
     )
-    return set(session.scalars(union(mixed_records, select_linked_record_ids(unit_ids))))
+    return set(session.scalars(union(several_awards_query, select_linked_record_ids(unit_ids))))
 
 
 def read_last_award_years(session: Session, unit_ids: Collection[str]) -> list[tuple[str, str, int]]:
@@ -72,10 +72,12 @@ def count_honoured_members(
     if until:
         query = query.where(FactRow.declared_at <= until)
 
-    counts = Counter({(unit_id, year, award): count for unit_id, year, award, count in session.execute(query)})
-    if counts:
-        counts -= _count_duplicate_award_holders(session, unit_ids, until)
-    for (unit_id, year, award_id), count in sorted(counts.items()):
+    counts_by_unit_year_award = Counter(
+        {(unit_id, year, award_id_or_name): count for unit_id, year, award_id_or_name, count in session.execute(query)}
+    )
+    if counts_by_unit_year_award:
+        counts_by_unit_year_award -= _count_duplicate_award_holders(session, unit_ids, until)
+    for (unit_id, year, award_id), count in sorted(counts_by_unit_year_award.items()):
         honours_by_unit_id[unit_id].append(MemberHonours(year, award_id, count))
     return honours_by_unit_id
 
@@ -84,13 +86,13 @@ def _count_duplicate_award_holders(
     session: Session, unit_ids: Collection[str], until: datetime | None
 ) -> Counter[tuple[str, int, str]]:
     """Count, by unit, year and award, the records to subtract from a count because their award is a duplicate."""
-    people = read_linked_records(session, list_records_with_possible_copies(session, unit_ids))
-    facts_by_record = read_facts_by_record(session, people, FactRow.kind == FactKind.HONOUR)
+    people_by_record_id = read_linked_records(session, list_records_with_possible_copies(session, unit_ids))
+    facts_by_record = read_facts_by_record(session, people_by_record_id, FactRow.kind == FactKind.HONOUR)
 
-    surplus = Counter[tuple[str, int, str]]()
-    for person in set(people.values()):
-        copy_ids = map_copies(fact for record_id in person.ids for fact in facts_by_record[record_id])
-        counted_records = set()
+    surplus_counts = Counter[tuple[str, int, str]]()
+    for person in set(people_by_record_id.values()):
+        duplicate_fact_ids = map_copies(fact for record_id in person.ids for fact in facts_by_record[record_id])
+        keys_and_record_ids = set()
         original_keys = set()
         for record in person.records:
             if record.unit_id not in unit_ids or record.kind is not SubjectKind.INDIVIDUAL:
@@ -98,12 +100,12 @@ def _count_duplicate_award_holders(
             for fact in facts_by_record[record.id]:
                 is_too_new = until and fact.declared_at and fact.declared_at > until
                 if isinstance(fact.content, Honour) and fact.standing in VALID_HONOUR_STATUSES and not is_too_new:
-                    key = record.unit_id, fact.year, fact.content.award_id
-                    counted_records.add((key, fact.subject_id))
-                    if fact.id not in copy_ids:
-                        original_keys.add(key)
+                    unit_year_award = record.unit_id, fact.year, fact.content.award_id
+                    keys_and_record_ids.add((unit_year_award, fact.subject_id))
+                    if fact.id not in duplicate_fact_ids:
+                        original_keys.add(unit_year_award)
 
         # The SQL count has each of the person's records, but the person counts once, and only for an original.
-        surplus.update(key for key, _ in counted_records)
-        surplus.subtract(original_keys)
-    return surplus
+        surplus_counts.update(unit_year_award for unit_year_award, _ in keys_and_record_ids)
+        surplus_counts.subtract(original_keys)
+    return surplus_counts

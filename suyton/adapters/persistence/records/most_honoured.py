@@ -39,42 +39,44 @@ class AwardFilter:
 class MostHonouredQueries(Queries):
     def list_most_honoured(self, filters: AwardFilter, limit: int) -> list[AwardCount]:
         """List the people and collectives with the most awards. The limit may cut off some who tie for last place."""
-        reader_units = filters.visible_to.record_unit_ids
-        leaders = list[AwardCount]()
+        readable_unit_ids = filters.visible_to.record_unit_ids
+        top_counts = list[AwardCount]()
         with self._transactions.open_read_session() as session:
-            candidates = _count_stored_honours(session, filters).most_common()
-            for start in range(0, len(candidates), PEOPLE_PER_QUERY):
-                _, highest_possible_count = candidates[start]
-                if len(leaders) == limit and highest_possible_count <= leaders[-1].awards:
+            subjects_and_max_counts = _count_stored_honours(session, filters).most_common()
+            for start in range(0, len(subjects_and_max_counts), PEOPLE_PER_QUERY):
+                _, highest_possible_count = subjects_and_max_counts[start]
+                if len(top_counts) == limit and highest_possible_count <= top_counts[-1].awards:
                     break
 
-                people = [subject for subject, _ in candidates[start : start + PEOPLE_PER_QUERY]]
-                records = build_subject_records(session, read_subject_files(session, people, None, reader_units))
-                for subject, record in zip(people, records, strict=True):
+                subject_batch = [subject for subject, _ in subjects_and_max_counts[start : start + PEOPLE_PER_QUERY]]
+                records = build_subject_records(
+                    session, read_subject_files(session, subject_batch, reader_units=readable_unit_ids)
+                )
+                for subject, record in zip(subject_batch, records, strict=True):
                     honours = [honour for honour in record.honours if filters.matches(honour)]
                     if honours:
-                        leaders.append(AwardCount(subject, len(honours)))
-                leaders.sort(key=lambda leader: (-leader.awards, leader.subject.id))
-                del leaders[limit:]
-        return leaders
+                        top_counts.append(AwardCount(subject, len(honours)))
+                top_counts.sort(key=lambda award_count: (-award_count.awards, award_count.subject.id))
+                del top_counts[limit:]
+        return top_counts
 
 
 def _count_stored_honours(session: Session, filters: AwardFilter) -> Counter[Subject]:
     """Count each person's matching rows. They include copies, so they give only the most that a person can have."""
-    reader_units = filters.visible_to.record_unit_ids
+    readable_unit_ids = filters.visible_to.record_unit_ids
     query = select(FactRow.subject_id, func.count()).join(SubjectRow, SubjectRow.id == FactRow.subject_id)
     query = query.where(FactRow.kind == FactKind.HONOUR, FactRow.standing.in_(VALID_HONOUR_STATUSES))
     if filters.year:
         query = query.where(FactRow.year == filters.year)
     if filters.award_id:
         query = query.where(FactRow.content["award_id"].as_string() == filters.award_id)
-    if reader_units is not None:
-        query = query.where(SubjectRow.unit_id.in_(reader_units))
+    if readable_unit_ids is not None:
+        query = query.where(SubjectRow.unit_id.in_(readable_unit_ids))
     counts_by_record: dict[str, int] = dict(session.execute(query.group_by(FactRow.subject_id)).all())
 
     counts_by_person = Counter[Subject]()
     for record_id, linked_records in read_linked_records(session, counts_by_record).items():
-        person = linked_records.readable_by(reader_units)
+        person = linked_records.readable_by(readable_unit_ids)
         if record_id in counts_by_record and (not filters.unit_id or person.newest.unit_id == filters.unit_id):
             counts_by_person[person.newest] += counts_by_record[record_id]
     return counts_by_person

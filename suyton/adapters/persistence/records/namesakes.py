@@ -54,8 +54,8 @@ def _pair_with_namesake_ids(session: Session, records: Sequence[Subject]) -> lis
     query = select(SubjectRow.name, SubjectRow.standing_body_id, SubjectRow.id)
     # A record that an earlier version wrote may still have an empty name key.
     for name_keys in split_for_queries({"", *(build_plain_name_key(record.name) for record in records)}):
-        for name, body_id, record_id in session.execute(query.where(SubjectRow.plain_name_key.in_(name_keys))):
-            ids_by_name_and_body[build_plain_name_key(name), body_id].add(record_id)
+        for name, standing_body_id, record_id in session.execute(query.where(SubjectRow.plain_name_key.in_(name_keys))):
+            ids_by_name_and_body[build_plain_name_key(name), standing_body_id].add(record_id)
 
     return [
         (record, ids_by_name_and_body[build_plain_name_key(record.name), record.standing_body_id] - {record.id})
@@ -64,35 +64,45 @@ def _pair_with_namesake_ids(session: Session, records: Sequence[Subject]) -> lis
 
 
 def _rank_namesakes(
-    record: Subject, namesake_ids: set[str], people: Mapping[str, LinkedRecords], successors: Mapping[str, str]
+    record: Subject,
+    namesake_ids: set[str],
+    people_by_record_id: Mapping[str, LinkedRecords],
+    successor_ids_by_unit_id: Mapping[str, str],
 ) -> dict[Subject, Resemblance]:
     """Map each other person's closest record to its resemblance to this one, the likeliest first."""
-    other_people = {people[namesake_id] for namesake_id in namesake_ids} - {people.get(record.id)}
-    duplicates = {}
+    other_people = {people_by_record_id[namesake_id] for namesake_id in namesake_ids} - {
+        people_by_record_id.get(record.id)
+    }
+    resemblances_by_record = {}
     for person in other_people:
         comparisons = [
-            (namesake, _compare_records(record, namesake, people, successors))
+            (namesake, _compare_records(record, namesake, people_by_record_id, successor_ids_by_unit_id))
             for namesake in person.records
             if namesake.id in namesake_ids
         ]
         closest_record, resemblance = max(comparisons, key=lambda comparison: comparison[1])
         if resemblance is not Resemblance.NONE:
-            duplicates[closest_record] = resemblance
+            resemblances_by_record[closest_record] = resemblance
 
-    ranking = sorted(duplicates, key=lambda namesake: (-duplicates[namesake], namesake.unit_id, namesake.id))
-    return {namesake: duplicates[namesake] for namesake in ranking}
+    ranked_records = sorted(
+        resemblances_by_record, key=lambda namesake: (-resemblances_by_record[namesake], namesake.unit_id, namesake.id)
+    )
+    return {namesake: resemblances_by_record[namesake] for namesake in ranked_records}
 
 
 def _compare_records(
-    record: Subject, namesake: Subject, people: Mapping[str, LinkedRecords], successors: Mapping[str, str]
+    record: Subject,
+    namesake: Subject,
+    people_by_record_id: Mapping[str, LinkedRecords],
+    successor_ids_by_unit_id: Mapping[str, str],
 ) -> Resemblance:
     """Compare two records, taking dates of birth from their linked records and following mergers of their units."""
-    birth = people[record.id].birth if record.id in people else ""
-    unit_id = successors.get(record.unit_id, record.unit_id)
-    namesake_unit_id = successors.get(namesake.unit_id, namesake.unit_id)
+    birth = people_by_record_id[record.id].birth if record.id in people_by_record_id else ""
+    unit_id = successor_ids_by_unit_id.get(record.unit_id, record.unit_id)
+    namesake_unit_id = successor_ids_by_unit_id.get(namesake.unit_id, namesake.unit_id)
     return compare_subjects(
         replace(record, birth=birth or record.birth),
-        replace(namesake, birth=people[namesake.id].birth),
+        replace(namesake, birth=people_by_record_id[namesake.id].birth),
         is_same_unit=unit_id == namesake_unit_id,
     )
 
@@ -102,34 +112,36 @@ def read_namesakes(
 ) -> list[tuple[NamesakeEvidence, ...]]:
     """Read the records and cases of each nominee's namesakes, in a fixed number of queries."""
     namesakes_per_case = []
-    for case, duplicates in zip(cases, _read_possible_duplicates(session, nominees), strict=True):
+    for case, resemblances_by_record in zip(cases, _read_possible_duplicates(session, nominees), strict=True):
         namesakes = {
             subject: resemblance
-            for subject, resemblance in duplicates.items()
+            for subject, resemblance in resemblances_by_record.items()
             if should_check_namesake(case, resemblance)
         }
         namesakes_per_case.append(namesakes)
-    subjects = list(dict.fromkeys(chain.from_iterable(namesakes_per_case)))
-    if not subjects:
+    all_namesakes = list(dict.fromkeys(chain.from_iterable(namesakes_per_case)))
+    if not all_namesakes:
         return [() for _ in cases]
 
-    files = read_subject_files(session, subjects)
-    records = build_subject_records(session, files, with_member_counts=False)
+    subject_files = read_subject_files(session, all_namesakes)
+    records = build_subject_records(session, subject_files, with_member_counts=False)
     is_relevant = _match_relevant_namesake_cases(cases, namesakes_per_case)
-    cases_per_subject = read_cases_of_people(session, [file.linked for file in files], is_relevant)
-    units_query = select(UnitRow.id, UnitRow.name).where(UnitRow.id.in_({subject.unit_id for subject in subjects}))
-    unit_names = dict(session.execute(units_query).all())
+    cases_per_namesake = read_cases_of_people(
+        session, [subject_file.linked for subject_file in subject_files], is_relevant
+    )
+    units_query = select(UnitRow.id, UnitRow.name).where(UnitRow.id.in_({subject.unit_id for subject in all_namesakes}))
+    unit_names_by_id = dict(session.execute(units_query).all())
 
-    positions = {subject: position for position, subject in enumerate(subjects)}
+    positions_by_namesake = {subject: position for position, subject in enumerate(all_namesakes)}
 
     def build_evidence(subject: Subject, resemblance: Resemblance) -> NamesakeEvidence:
-        position = positions[subject]
+        position = positions_by_namesake[subject]
         return NamesakeEvidence(
             resemblance=resemblance,
-            unit_name=unit_names.get(subject.unit_id, ""),
+            unit_name=unit_names_by_id.get(subject.unit_id, ""),
             record=records[position],
-            facts=files[position].facts,
-            cases=cases_per_subject[position],
+            facts=subject_files[position].facts,
+            cases=cases_per_namesake[position],
         )
 
     return [tuple(starmap(build_evidence, namesakes.items())) for namesakes in namesakes_per_case]
@@ -153,28 +165,36 @@ def _match_relevant_namesake_cases(
     return or_(NominationRow.is_held, NominationRow.stage == NominationStage.CANCELLED, is_alike & is_current)
 
 
-def map_namesakes_of_new_names(session: Session, names: Sequence[tuple[Nomination, str]]) -> dict[str, list[Subject]]:
+def map_namesakes_of_new_names(
+    session: Session, cases_and_new_names: Sequence[tuple[Nomination, str]]
+) -> dict[str, list[Subject]]:
     """For each (case, new name), map the case's id to other people's records with that name in the nominee's unit."""
-    identities = [(case, SubjectIdentity(case.record_unit_id, case.subject_kind, name)) for case, name in names]
-    candidates = load_record_candidates(session, [identity for _, identity in identities])
+    cases_and_identities = [
+        (case, SubjectIdentity(case.record_unit_id, case.subject_kind, name)) for case, name in cases_and_new_names
+    ]
+    candidates = load_record_candidates(session, [identity for _, identity in cases_and_identities])
 
     cases_with_records = []
     record_ids = []
-    for case, identity in identities:
+    for case, identity in cases_and_identities:
         records = [record for record in candidates.list_for(identity) if record.id != case.honoured_id]
         cases_with_records.append((case, records))
         for record in records:
             record_ids += [case.honoured_id, record.id]
-    person_ids = map_person_ids(session, record_ids)
+    person_ids_by_record_id = map_person_ids(session, record_ids)
 
-    namesakes = {}
+    namesakes_by_case_id = {}
     for case, records in cases_with_records:
-        namesakes[case.id] = [record for record in records if person_ids[record.id] != person_ids[case.honoured_id]]
-    return namesakes
+        namesakes_by_case_id[case.id] = [
+            record
+            for record in records
+            if person_ids_by_record_id[record.id] != person_ids_by_record_id[case.honoured_id]
+        ]
+    return namesakes_by_case_id
 
 
 def read_cases_of_people(
-    session: Session, people: Collection[LinkedRecords], *where: ColumnElement[bool]
+    session: Session, people: Collection[LinkedRecords], *conditions: ColumnElement[bool]
 ) -> list[tuple[Nomination, ...]]:
     """Read each person's matching cases on all their records, oldest first."""
     table = NominationRow
@@ -182,8 +202,10 @@ def read_cases_of_people(
     for records in split_for_queries({record for person in people for record in person.records}):
         record_ids = {record.id for record in records}
         unit_ids = {record.unit_id for record in records}
-        is_theirs = or_(table.unit_id.in_(record_ids & unit_ids), table.state["subject_id"].as_string().in_(record_ids))
-        query = select(table.state).where(build_record_unit_filter(unit_ids), *where, is_theirs)
+        # A unit's own record has the unit's id, and a nomination of the unit itself has an empty `subject_id`.
+        unit_record_ids = record_ids & unit_ids
+        is_theirs = or_(table.unit_id.in_(unit_record_ids), table.state["subject_id"].as_string().in_(record_ids))
+        query = select(table.state).where(build_record_unit_filter(unit_ids), *conditions, is_theirs)
         for case in session.scalars(query):
             cases_by_id[case.id] = case
 

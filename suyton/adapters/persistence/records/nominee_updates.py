@@ -45,17 +45,18 @@ from suyton.domain.record import fact_acts as fact_keeping
 from suyton.domain.record.fact_acts import Subject
 from suyton.domain.record.name_check import can_subject_be_both_kinds
 
-_ALREADY_USED = errors.AchievementRewarded, errors.AwardHeldOnce, errors.InitiativeUsed
+_ALREADY_USED_ERRORS = errors.AchievementRewarded, errors.AwardHeldOnce, errors.InitiativeUsed
 
 
-def sync_subject_with_nomination(session: Session, stored: Nomination | None, step: Step[Nomination]) -> None:
-    """Update the subject's name, honour, ticked facts, and claims on achievements and initiatives.
+def sync_subject_with_nomination(session: Session, before: Nomination | None, step: Step[Nomination]) -> None:
+    """Update the nominee's name, honour, ticked facts, and claims on achievements and initiatives.
 
-    Raises AchievementRewarded or InitiativeUsed if another live case claims the same, and SubjectElsewhere if a new
-    case names a subject who is on record with another unit.
+    ``before`` is None for a new case, and ``subject_id`` is empty if the nominee is the unit itself. Raises
+    AchievementRewarded or InitiativeUsed if another live case claims the same, and SubjectElsewhere if a new case
+    names a nominee who is on record with another unit.
     """
     after = step.state
-    stage_before = stored.stage if stored else None
+    stage_before = before.stage if before else None
     is_proposal = step.entry.tag in list_audit_tags(NominationAct.PROPOSE)
     if is_proposal or step.entry.tag in SPELLING_TAGS or enters_reserving_stage(stage_before, after.stage):
         lock_people(session)  # Joining two records also takes this lock before the row's, so the two cannot deadlock.
@@ -66,36 +67,33 @@ def sync_subject_with_nomination(session: Session, stored: Nomination | None, st
         _insert_subject_of_own_unit(session, appraisal.build_nomination_subject(after))
     is_record_at_proposing_unit = not after.home_unit_id
     if after.subject_id and is_record_at_proposing_unit:
-        _update_subject_details(session, None if is_proposal else stored, after)
+        _update_subject_details(session, None if is_proposal else before, after)
     has_own_record = after.subject_id and not after.is_other_unit_itself
-    if (
-        stored
-        and has_own_record
-        and (after.subject_name != stored.subject_name or RESTORED_NAME_FACT in step.entry.facts)
-    ):
-        _update_subject_name(session, stored, step)
+    is_name_restored = RESTORED_NAME_FACT in step.entry.facts
+    if before and has_own_record and (after.subject_name != before.subject_name or is_name_restored):
+        _update_subject_name(session, before, step)
 
-    release_uncounted_initiatives(session, stored or after, after)
+    release_uncounted_initiatives(session, before or after, after)
     if enters_reserving_stage(stage_before, after.stage):
-        for use in list_reserved_achievements(after):
+        for reservation in list_reserved_achievements(after):
             # A step that only records the result of a vote or decision cannot be refused.
-            with suppress(*_ALREADY_USED) if is_decided_elsewhere(step) else nullcontext():
-                reserve_achievement(session, use, after.id)
+            with suppress(*_ALREADY_USED_ERRORS) if is_decided_elsewhere(step) else nullcontext():
+                reserve_achievement(session, reservation, after.id)
     if after.stage in RELEASING_STAGES:
         session.execute(delete(ClaimedAchievementRow).where(ClaimedAchievementRow.nomination_id == after.id))
 
     if after.stage is NominationStage.AWARDED and stage_before is not NominationStage.AWARDED:
         _record_granted_honour(session, step)
-    elif stored and _does_step_change_honour(stored, after):
+    elif before and _does_step_change_honour(before, after):
         _sync_honour_with_nomination(session, step)
 
 
-def _sync_ticks(session: Session, before: NominationStage | None, step: Step[Nomination]) -> None:
+def _sync_ticks(session: Session, stage_before: NominationStage | None, step: Step[Nomination]) -> None:
     stage = step.state.stage
     passed_stages = appraisal.PASSED_STAGES
     # Facts are ticked just before their pass is recorded, so a case in appraisal may have some.
-    leaves_appraisal = before is NominationStage.IN_APPRAISAL and stage is not before
-    if leaves_appraisal or (before in passed_stages) != (stage in passed_stages):
+    leaves_appraisal = stage_before is NominationStage.IN_APPRAISAL and stage is not stage_before
+    if leaves_appraisal or (stage_before in passed_stages) != (stage in passed_stages):
         is_pass = step.entry.tag in list_audit_tags(NominationAct.PASS_APPRAISAL)
         sync_ticks_with_stage(session, step.state, step.entry.at, is_new_pass=is_pass)
 
@@ -118,32 +116,38 @@ def _update_subject_details(session: Session, before: Nomination | None, after: 
         _correct_subject_kind(session, after)
         _complete_subject_details(session, after)
     elif before.stated_address != after.stated_address and after.destroyed_at is None:
-        old, new = map(appraisal.build_nomination_subject, (before, after))
-        row = session.get(SubjectRow, after.subject_id)
-        if row is not None and row.unit_id == after.record_unit_id != row.id and row.workplace == old.workplace:
-            row.workplace = new.workplace
+        old_subject, new_subject = map(appraisal.build_nomination_subject, (before, after))
+        record_row = session.get(SubjectRow, after.subject_id)
+        if (
+            record_row is not None
+            and record_row.unit_id == after.record_unit_id != record_row.id
+            and record_row.workplace == old_subject.workplace
+        ):
+            record_row.workplace = new_subject.workplace
 
 
-def _correct_subject_kind(session: Session, proposed: Nomination) -> None:
+def _correct_subject_kind(session: Session, proposal: Nomination) -> None:
     """Set the subject record's kind to that of a new proposal, which `check_nominee_kind_fits_record` has allowed."""
-    row = session.get(SubjectRow, proposed.subject_id)
+    record_row = session.get(SubjectRow, proposal.subject_id)
     if (
-        row is not None
-        and row.unit_id == proposed.record_unit_id
-        and not can_subject_be_both_kinds(row.kind, proposed.subject_kind)
+        record_row is not None
+        and record_row.unit_id == proposal.record_unit_id
+        and not can_subject_be_both_kinds(record_row.kind, proposal.subject_kind)
     ):
-        row.kind = proposed.subject_kind
+        record_row.kind = proposal.subject_kind
 
 
-def _complete_subject_details(session: Session, proposed: Nomination) -> None:
+def _complete_subject_details(session: Session, proposal: Nomination) -> None:
     """Copy a proposal's workplace to the nominee's record, and fill in a missing birth date or staff number."""
-    row = session.get(SubjectRow, proposed.subject_id)
-    if row is not None and row.unit_id == proposed.record_unit_id != row.id:
-        row.workplace = proposed.workplace or row.workplace
-        is_more_exact = proposed.birth != row.birth and proposed.birth.startswith(row.birth)
-        if is_more_exact and read_linked_records(session, [row.id])[row.id].allows_birth(row.id, proposed.birth):
-            row.birth = proposed.birth
-        row.staff_number = row.staff_number or proposed.staff_number
+    record_row = session.get(SubjectRow, proposal.subject_id)
+    if record_row is not None and record_row.unit_id == proposal.record_unit_id != record_row.id:
+        record_row.workplace = proposal.workplace or record_row.workplace
+        is_more_exact = proposal.birth != record_row.birth and proposal.birth.startswith(record_row.birth)
+        if is_more_exact and read_linked_records(session, [record_row.id])[record_row.id].allows_birth(
+            record_row.id, proposal.birth
+        ):
+            record_row.birth = proposal.birth
+        record_row.staff_number = record_row.staff_number or proposal.staff_number
 
 
 def _insert_subject_of_own_unit(session: Session, subject: Subject) -> None:
@@ -177,17 +181,17 @@ def _does_step_change_honour(before: Nomination, after: Nomination) -> bool:
 
 
 def _sync_honour_with_nomination(session: Session, step: Step[Nomination]) -> None:
-    row = session.get(FactRow, appraisal.build_honour_id(step.state))
-    if row is None:
+    fact_row = session.get(FactRow, appraisal.build_honour_id(step.state))
+    if fact_row is None:
         return  # awarded before records were kept
 
     subject = _get_or_create_subject(session, step.state)
     head = lock_audit_chain(session, subject.chain)
     honour_step = appraisal.retract_annul_or_amend_honour(
-        subject, build_fact_from_row(row), step, _build_system_act_for_honour(step)
+        subject, build_fact_from_row(fact_row), step, _build_system_act_for_honour(step)
     )
-    row.standing = honour_step.state.standing
-    row.content = fact_content_to_json(honour_step.state.content, honour_step.state.kind)
+    fact_row.standing = honour_step.state.standing
+    fact_row.content = fact_content_to_json(honour_step.state.content, honour_step.state.kind)
     append_audit_entry(session, head, honour_step.entry, _build_audit_filter_keys(step.state))
 
 

@@ -19,23 +19,29 @@ class RecordCandidates:
     """An index of records by unit, name and staff number.
 
     Add each newly created record, so that later rows of the spreadsheet find it. A unit's records include those of
-    the units that were merged into it; ``successors`` maps each merged unit to its successor.
+    the units that were merged into it; each merged unit is mapped to its successor.
     """
 
-    def __init__(self, records: Iterable[Subject] = (), successors: Mapping[str, str] | None = None) -> None:
+    def __init__(
+        self, records: Iterable[Subject] = (), successor_ids_by_unit_id: Mapping[str, str] | None = None
+    ) -> None:
         self.by_id: dict[str, Subject] = {}
-        self._successors = successors or {}
+        self._successor_ids = successor_ids_by_unit_id or {}
         self._ids_by_key: defaultdict[tuple[str, str, str], list[str]] = defaultdict(list)
         for record in records:
             self.add(record)
 
     def get_present_unit_id(self, unit_id: str) -> str:
-        return self._successors.get(unit_id, unit_id)
+        return self._successor_ids.get(unit_id, unit_id)
 
     def add(self, record: Subject) -> None:
         self.by_id[record.id] = record
-        keys = {"name": build_plain_name_key(record.name), "number": record.staff_number, "earlier": record.earlier_id}
-        for field, value in keys.items():
+        values_by_field = {
+            "name": build_plain_name_key(record.name),
+            "number": record.staff_number,
+            "earlier": record.earlier_id,
+        }
+        for field, value in values_by_field.items():
             if value:
                 self._ids_by_key[self.get_present_unit_id(record.unit_id), field, value].append(record.id)
 
@@ -49,32 +55,34 @@ class RecordCandidates:
                 record_id for record_id in namesake_ids if do_names_resemble(name, self.by_id[record_id].name)
             )
 
-        records: dict[str, Subject] = {}
+        records_by_id: dict[str, Subject] = {}
         for record_id in record_ids:  # the list grows as the loop follows joins
-            if record_id not in records:
-                records[record_id] = self.by_id[record_id]
+            if record_id not in records_by_id:
+                records_by_id[record_id] = self.by_id[record_id]
                 record_ids += self._ids_by_key.get((unit_id, "earlier", record_id), ())
-        return list(records.values())
+        return list(records_by_id.values())
 
 
 def load_record_candidates(session: Session, identities: Collection[SubjectIdentity]) -> RecordCandidates:
     """Load the candidates of all identities, with a few indexed queries for each 2,000 of them."""
-    candidates = RecordCandidates(successors=read_merged_units(session) if identities else None)
+    candidates = RecordCandidates(successor_ids_by_unit_id=read_merged_units(session) if identities else None)
     get_unit_id = candidates.get_present_unit_id
-    for batch in split_for_queries(identities):
-        record_ids = _find_new_candidate_ids(session, batch, candidates)
-        people = read_linked_records(session, record_ids)
+    for identity_batch in split_for_queries(identities):
+        record_ids = _find_new_candidate_ids(session, identity_batch, candidates)
+        people_by_record_id = read_linked_records(session, record_ids)
 
-        people_at_units = []
+        people_and_unit_ids = []
         for record_id in record_ids:
-            person = people[record_id]
-            people_at_units += [
+            person = people_by_record_id[record_id]
+            people_and_unit_ids += [
                 (person, get_unit_id(record.unit_id)) for record in person.records if record.id == record_id
             ]
 
-        for person, unit_id in dict.fromkeys(people_at_units):
-            own_unit_ids = {record.unit_id for record in person.records if get_unit_id(record.unit_id) == unit_id}
-            for record in _restrict_records_to_units(person, own_unit_ids):
+        for person, unit_id in dict.fromkeys(people_and_unit_ids):
+            unit_and_predecessor_ids = {
+                record.unit_id for record in person.records if get_unit_id(record.unit_id) == unit_id
+            }
+            for record in _restrict_records_to_units(person, unit_and_predecessor_ids):
                 candidates.add(record)
     return candidates
 

@@ -34,22 +34,22 @@ def list_case_conflicts(session: Session, person: LinkedRecords) -> list[tuple[N
     for check in read_final_checks(session, cases):
         repeats = (*check.list_repeats(), *list_competing_cases(check.case, cases))
         # Of several repeats of one kind, the first is the furthest on.
-        first = {repeat.what: repeat for repeat in reversed(repeats)}
-        conflicts += [(check.case, check.describe(repeat)) for repeat in first.values()]
+        first_repeats_by_kind = {repeat.what: repeat for repeat in reversed(repeats)}
+        conflicts += [(check.case, check.describe(repeat)) for repeat in first_repeats_by_kind.values()]
     return conflicts
 
 
-def build_conflict_notices(session: Session, link: Step[Subject]) -> Iterator[Notice]:
-    conflicts = list_case_conflicts(session, read_linked_records(session, [link.state.id])[link.state.id])
+def build_conflict_notices(session: Session, link_step: Step[Subject]) -> Iterator[Notice]:
+    conflicts = list_case_conflicts(session, read_linked_records(session, [link_step.state.id])[link_step.state.id])
     if conflicts:
-        yield make_conflict_notice(link, len({case.id for case, _ in conflicts}))
+        yield make_conflict_notice(link_step, len({case.id for case, _ in conflicts}))
 
 
-def make_conflict_notice(link: Step[Subject], case_count: int) -> Notice:
-    record = link.state
-    entry = link.entry
+def make_conflict_notice(link_step: Step[Subject], case_count: int) -> Notice:
+    record = link_step.state
+    entry = link_step.entry
     key = f"{record.chain}:{entry.key}:conflicts"
-    facts = {"name": record.name, "count": str(case_count)}
+    params = {"name": record.name, "count": str(case_count)}
     return Notice(
         key=key,
         role=Role.STANDING_OFFICER,
@@ -57,5 +57,5 @@ def make_conflict_notice(link: Step[Subject], case_count: int) -> Notice:
         subject=record.chain,
         code="cases_conflict",
         at=entry.at,
-        facts=facts,
+        facts=params,
     )

@@ -35,16 +35,16 @@ _SELECT_PERIODS = select(
 ).where(NominationRow.id.in_(bindparam("ids", expanding=True)))
 
 
-def format_shared_claim_name(what: str, key: str) -> str:
-    """Build the ``what`` column value for a claim on ``key`` that several cases may hold at once."""
-    return f"{what} {key}"
+def format_shared_claim_name(claim_kind: str, key: str) -> str:
+    """Build the ``claim_kind`` column value for a claim on ``key`` that several cases may hold at once."""
+    return f"{claim_kind} {key}"
 
 
 def read_claim_holders(session: Session, claims: Iterable[ClaimKey]) -> Mapping[ClaimKey, list[str]]:
     """Map each claim to the ids of the cases that hold it."""
     table = ClaimedAchievementRow
     claims_by_name = {format_shared_claim_name(*claim): claim for claim in claims}
-    holders: defaultdict[ClaimKey, list[str]] = defaultdict(list)
+    holder_ids_by_claim: defaultdict[ClaimKey, list[str]] = defaultdict(list)
     for names in split_for_queries(claims_by_name):
         kinds, keys = zip(*(claims_by_name[name] for name in names), strict=True)
         # An exclusive claim is stored by kind and key. A shared claim has both in `what`, joined into one name.
@@ -53,50 +53,54 @@ def read_claim_holders(session: Session, claims: Iterable[ClaimKey]) -> Mapping[
         )
         for kind_or_name, key, holder_id in session.execute(query.order_by(table.nomination_id)):
             claim = claims_by_name.get(kind_or_name, (kind_or_name, key))
-            if holder_id not in holders[claim]:
-                holders[claim].append(holder_id)
-    return holders
+            if holder_id not in holder_ids_by_claim[claim]:
+                holder_ids_by_claim[claim].append(holder_id)
+    return holder_ids_by_claim
 
 
 def read_initiative_uses(session: Session, initiative_ids: Iterable[str]) -> dict[str, list[InitiativeUse]]:
-    holders = read_claim_holders(session, (("initiative", initiative_id) for initiative_id in initiative_ids))
-    award_ids: dict[str, str] = {}
-    for batch in split_for_queries({case_id for case_ids in holders.values() for case_id in case_ids}):
-        award_ids |= session.execute(
+    holder_ids_by_claim = read_claim_holders(
+        session, (("initiative", initiative_id) for initiative_id in initiative_ids)
+    )
+    award_ids_by_case_id: dict[str, str] = {}
+    for batch in split_for_queries({case_id for case_ids in holder_ids_by_claim.values() for case_id in case_ids}):
+        award_ids_by_case_id |= session.execute(
             select(NominationRow.id, NominationRow.award_id).where(NominationRow.id.in_(batch))
         ).all()
     return {
-        initiative_id: [InitiativeUse(initiative_id, case_id, award_ids[case_id]) for case_id in case_ids]
-        for (_, initiative_id), case_ids in holders.items()
+        initiative_id: [InitiativeUse(initiative_id, case_id, award_ids_by_case_id[case_id]) for case_id in case_ids]
+        for (_, initiative_id), case_ids in holder_ids_by_claim.items()
     }
 
 
 def read_achievement_periods(session: Session, nomination_ids: Collection[str]) -> dict[str, AchievementPeriod]:
-    periods = {}
+    periods_by_case_id = {}
     for ids in split_for_queries(nomination_ids):
         for case_id, kind, year, *stated_days in session.execute(_SELECT_PERIODS, {"ids": ids}):
-            periods[case_id] = AchievementPeriod(
+            periods_by_case_id[case_id] = AchievementPeriod(
                 kind, year, *(date.fromisoformat(day) if day else None for day in stated_days)
             )
-    return periods
+    return periods_by_case_id
 
 
-def reserve_achievement(session: Session, use: Reservation, nomination_id: str) -> None:
+def reserve_achievement(session: Session, reservation: Reservation, nomination_id: str) -> None:
     """Reserve an achievement, year or initiative; raise InitiativeUsed or AchievementRewarded if it is reserved."""
-    claim = use.kind, use.key
-    other_ids = [holder_id for holder_id in read_claim_holders(session, [claim])[claim] if holder_id != nomination_id]
-    query = select(NominationRow.state).where(NominationRow.id.in_(other_ids)).order_by(NominationRow.id)
-    awards_allowed_to_share = use.sharing_award_ids
-    for other_case in session.scalars(query) if other_ids else ():
-        if other_case.award_id not in awards_allowed_to_share and not use.is_separate_from(other_case.period):
-            raise build_already_used_error(use, other_case.id, other_case.decision_number)
+    claim = reservation.kind, reservation.key
+    other_holder_ids = [
+        holder_id for holder_id in read_claim_holders(session, [claim])[claim] if holder_id != nomination_id
+    ]
+    query = select(NominationRow.state).where(NominationRow.id.in_(other_holder_ids)).order_by(NominationRow.id)
+    awards_allowed_to_share = reservation.sharing_award_ids
+    for other_case in session.scalars(query) if other_holder_ids else ():
+        if other_case.award_id not in awards_allowed_to_share and not reservation.is_separate_from(other_case.period):
+            raise build_already_used_error(reservation, other_case.id, other_case.decision_number)
 
-    if awards_allowed_to_share or other_ids:
+    if awards_allowed_to_share or other_holder_ids:
         # A shared claim is keyed by the nomination, so that each holder can have a row.
         columns = {"what": format_shared_claim_name(*claim), "key": nomination_id, "nomination_id": nomination_id}
         insert_if_absent(session, ClaimedAchievementRow, **columns)
     else:
-        _reserve_ground_exclusively(session, use, nomination_id)
+        _reserve_ground_exclusively(session, reservation, nomination_id)
 
 
 def release_uncounted_initiatives(session: Session, before: Nomination, after: Nomination) -> None:
@@ -109,19 +113,19 @@ def release_uncounted_initiatives(session: Session, before: Nomination, after: N
         session.execute(delete(table).where(table.nomination_id == after.id, is_claim))
 
 
-def _reserve_ground_exclusively(session: Session, use: Reservation, nomination_id: str) -> None:
+def _reserve_ground_exclusively(session: Session, reservation: Reservation, nomination_id: str) -> None:
     """Reserve an achievement by primary key. On PostgreSQL a concurrent transaction for the same key waits here."""
-    values = {"what": use.kind, "key": use.key, "nomination_id": nomination_id}
+    values = {"what": reservation.kind, "key": reservation.key, "nomination_id": nomination_id}
     while not insert_if_absent(session, ClaimedAchievementRow, **values):
         holder_id = session.scalar(
             select(ClaimedAchievementRow.nomination_id).where(
-                ClaimedAchievementRow.what == use.kind, ClaimedAchievementRow.key == use.key
+                ClaimedAchievementRow.what == reservation.kind, ClaimedAchievementRow.key == reservation.key
             )
         )
         if holder_id == nomination_id:
             return
         if holder_id is not None:
-            raise build_already_used_error(use, holder_id, _find_decision_number(session, holder_id))
+            raise build_already_used_error(reservation, holder_id, _find_decision_number(session, holder_id))
         # It was released in between: retry.
 
 

@@ -85,31 +85,31 @@ def _build_subject_file(
     """Gather the facts and closed years of the person's readable records, latest year first."""
     readable_records = person.readable_by(reader_units)
     facts = []
-    closed_years = {}
+    closed_years_by_year = {}
     for record_id in readable_records.ids:
         facts += facts_by_record[record_id]
         for closed_year in closed_years_by_record[record_id]:
-            closed_years[closed_year.year] = closed_year
+            closed_years_by_year[closed_year.year] = closed_year
 
     return SubjectFile(
         subject=subject,
         facts=tuple(sorted(drop_copies(facts), key=lambda fact: -fact.year)),
-        closed_years=tuple(closed_years[year] for year in sorted(closed_years, reverse=True)),
+        closed_years=tuple(closed_years_by_year[year] for year in sorted(closed_years_by_year, reverse=True)),
         linked=readable_records if readable_records.records else LinkedRecords((subject,)),
         is_partial=readable_records != person,
     )
 
 
-def _select_own_records(subject: Subject, people: Mapping[str, LinkedRecords]) -> LinkedRecords:
-    person = people.get(subject.id, LinkedRecords(()))
-    is_own = any((record.id, record.unit_id) == (subject.id, subject.unit_id) for record in person.records)
-    return person if is_own else LinkedRecords(())
+def _select_own_records(subject: Subject, people_by_record_id: Mapping[str, LinkedRecords]) -> LinkedRecords:
+    person = people_by_record_id.get(subject.id, LinkedRecords(()))
+    is_at_same_unit = any((record.id, record.unit_id) == (subject.id, subject.unit_id) for record in person.records)
+    return person if is_at_same_unit else LinkedRecords(())
 
 
-def find_copied_honour_ids(session: Session, *where: ColumnElement[bool]) -> set[str]:
+def find_copied_honour_ids(session: Session, *conditions: ColumnElement[bool]) -> set[str]:
     """Find the ids of the matching honours that duplicate another, so that SQL counts can exclude them.
 
-    ``where`` may use the columns of the fact and of its record.
+    ``conditions`` may use the columns of the fact and of its record.
     """
     other_fact = aliased(FactRow)
     import_conditions = [table.source.startswith("history_import:") for table in (FactRow, other_fact)]
@@ -126,67 +126,81 @@ def find_copied_honour_ids(session: Session, *where: ColumnElement[bool]) -> set
 
     suspects_query = select(SubjectRow.id).join(FactRow, FactRow.subject_id == SubjectRow.id)
     honour_conditions = FactRow.kind == FactKind.HONOUR, FactRow.standing == FactStanding.CONFIRMED
-    people = read_linked_records(
-        session, session.scalars(suspects_query.where(*honour_conditions, *where, may_be_copy))
+    people_by_record_id = read_linked_records(
+        session, session.scalars(suspects_query.where(*honour_conditions, *conditions, may_be_copy))
     )
-    honours = read_facts_by_record(session, people, FactRow.kind == FactKind.HONOUR)
+    honours_by_record_id = read_facts_by_record(session, people_by_record_id, FactRow.kind == FactKind.HONOUR)
 
     copy_ids: set[str] = set()
-    for person in set(people.values()):
-        copy_ids.update(map_copies(fact for record_id in person.ids for fact in honours[record_id]))
+    for person in set(people_by_record_id.values()):
+        copy_ids.update(map_copies(fact for record_id in person.ids for fact in honours_by_record_id[record_id]))
     return copy_ids
 
 
 def build_subject_records(
-    session: Session, files: Sequence[SubjectFile], until: datetime | None = None, *, with_member_counts: bool = True
+    session: Session,
+    subject_files: Sequence[SubjectFile],
+    until: datetime | None = None,
+    *,
+    with_member_counts: bool = True,
 ) -> list[SubjectRecord]:
     """Build each subject's record from its valid facts, its initiative uses, rewarded periods and honoured members."""
-    uses_by_initiative = read_initiative_uses(session, _collect_initiative_ids(files))
+    uses_by_initiative = read_initiative_uses(session, _collect_initiative_ids(subject_files))
     case_ids_by_initiative = _read_initiative_holders(session, uses_by_initiative)
-    unit_ids = {file.subject.id for file in files if with_member_counts and _is_unit(file.subject)}
-    member_honours = count_honoured_members(session, unit_ids, until)
+    unit_ids = {
+        subject_file.subject.id
+        for subject_file in subject_files
+        if with_member_counts and _is_unit(subject_file.subject)
+    }
+    member_honours_by_unit_id = count_honoured_members(session, unit_ids, until)
 
     records = []
-    for file in files:
-        closed_years = (closed_year.year for closed_year in file.closed_years)
-        records.append(build_subject_record(file.subject, file.facts, closed_years, case_ids_by_initiative))
-    records = _resolve_former_award_names(session, files, records)
+    for subject_file in subject_files:
+        closed_years = (closed_year.year for closed_year in subject_file.closed_years)
+        records.append(
+            build_subject_record(subject_file.subject, subject_file.facts, closed_years, case_ids_by_initiative)
+        )
+    records = _resolve_former_award_names(session, subject_files, records)
 
     case_ids_per_record = [_collect_achievement_case_ids(record) for record in records]
-    periods = read_achievement_periods(session, set[str]().union(*case_ids_per_record))
+    periods_by_case_id = read_achievement_periods(session, set[str]().union(*case_ids_per_record))
 
     full_records = []
-    for file, record, case_ids in zip(files, records, case_ids_per_record, strict=True):
+    for subject_file, record, case_ids in zip(subject_files, records, case_ids_per_record, strict=True):
         initiative_uses = []
         for initiative in record.initiatives:
             initiative_uses += uses_by_initiative.get(initiative.id, [])
         full_records.append(
             replace(
                 record,
-                member_honours=(*record.member_honours, *member_honours[record.subject_id]),
-                periods={case_id: periods[case_id] for case_id in sorted(case_ids) if case_id in periods},
+                member_honours=(*record.member_honours, *member_honours_by_unit_id[record.subject_id]),
+                periods={
+                    case_id: periods_by_case_id[case_id]
+                    for case_id in sorted(case_ids)
+                    if case_id in periods_by_case_id
+                },
                 initiative_uses=tuple(initiative_uses),
-                imported_years=_find_imported_years(file),
+                imported_years=_find_imported_years(subject_file),
             )
         )
     return full_records
 
 
-def _collect_initiative_ids(files: Iterable[SubjectFile]) -> set[str]:
-    contents = (fact.content for file in files for fact in file.facts)
+def _collect_initiative_ids(subject_files: Iterable[SubjectFile]) -> set[str]:
+    contents = (fact.content for subject_file in subject_files for fact in subject_file.facts)
     return {content.id for content in contents if isinstance(content, Initiative)}
 
 
 def _read_initiative_holders(session: Session, initiative_ids: Iterable[str]) -> dict[str, str]:
     """Map initiatives' ids to the id of the case that has reserved each exclusively."""
     claim_table = ClaimedAchievementRow
-    case_ids = dict[str, str]()
+    case_ids_by_initiative = dict[str, str]()
     for batch in split_for_queries(initiative_ids):
         query = select(claim_table.key, claim_table.nomination_id).where(
             claim_table.what == "initiative", claim_table.key.in_(batch)
         )
-        case_ids |= dict(session.execute(query).all())
-    return case_ids
+        case_ids_by_initiative |= dict(session.execute(query).all())
+    return case_ids_by_initiative
 
 
 def _collect_achievement_case_ids(record: SubjectRecord) -> set[str]:
@@ -194,22 +208,31 @@ def _collect_achievement_case_ids(record: SubjectRecord) -> set[str]:
     return {honour.nomination_id for honour in record.honours if honour.achievement_id} - {""}
 
 
-def _find_imported_years(file: SubjectFile) -> frozenset[int]:
+def _find_imported_years(subject_file: SubjectFile) -> frozenset[int]:
     return frozenset(
-        closed_year.year for closed_year in file.closed_years if closed_year.closed_by.startswith("history_import:")
+        closed_year.year
+        for closed_year in subject_file.closed_years
+        if closed_year.closed_by.startswith("history_import:")
     )
 
 
 def _resolve_former_award_names(
-    session: Session, files: Sequence[SubjectFile], records: Sequence[SubjectRecord]
+    session: Session, subject_files: Sequence[SubjectFile], records: Sequence[SubjectRecord]
 ) -> list[SubjectRecord]:
     """Give each imported award the id of the province's own award that once had its name."""
-    pairs = [(file.subject.standing_body_id, record) for file, record in zip(files, records, strict=True)]
-    body_ids = {body_id for body_id, record in pairs if any(honour.imported_from for honour in record.honours)}
-    former_names = {body_id: read_former_award_names(session, body_id) for body_id in body_ids}
+    body_ids_and_records = [
+        (subject_file.subject.standing_body_id, record)
+        for subject_file, record in zip(subject_files, records, strict=True)
+    ]
+    body_ids = {
+        body_id for body_id, record in body_ids_and_records if any(honour.imported_from for honour in record.honours)
+    }
+    name_indexes_by_body_id = {body_id: read_former_award_names(session, body_id) for body_id in body_ids}
     return [
-        resolve_award_ids_by_index(record, former_names[body_id]) if former_names.get(body_id) else record
-        for body_id, record in pairs
+        resolve_award_ids_by_index(record, name_indexes_by_body_id[body_id])
+        if name_indexes_by_body_id.get(body_id)
+        else record
+        for body_id, record in body_ids_and_records
     ]
 
 

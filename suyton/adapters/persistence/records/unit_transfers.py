@@ -14,31 +14,37 @@ from suyton.domain.record.linked_records import LinkedRecords, Move
 from suyton.domain.record.linking import CARRIED, JOINED
 
 
-def read_moves(session: Session, people: Mapping[str, LinkedRecords]) -> dict[str, Move]:
+def read_moves(session: Session, people_by_record_id: Mapping[str, LinkedRecords]) -> dict[str, Move]:
     """Map the id of each of these records to its person's move, if they have left that record's unit."""
-    older_ids = [record_id for record_id, person in people.items() if person.newest.id != record_id]
+    older_ids = [record_id for record_id, person in people_by_record_id.items() if person.newest.id != record_id]
     if not older_ids:
         return {}
 
     successor_ids = read_merged_units(session)
     chains: set[str] = set()
     for record_id in older_ids:
-        chains.update(record.chain for record in people[record_id].records)
-    days_by_chain = _read_days_of_carrying(session, chains)
+        chains.update(record.chain for record in people_by_record_id[record_id].records)
+    move_days_by_chain = _read_move_days(session, chains)
 
-    moves = {}
+    moves_by_record_id = {}
     for record_id in older_ids:
-        later_records = people[record_id].list_records_after_unit_of(record_id, successor_ids)
-        if days := [days_by_chain[record.chain] for record in later_records if record.chain in days_by_chain]:
-            moves[record_id] = Move(min(days), LinkedRecords(later_records))
-    return moves
+        later_records = people_by_record_id[record_id].list_records_after_unit_of(record_id, successor_ids)
+        if move_days := [
+            move_days_by_chain[record.chain] for record in later_records if record.chain in move_days_by_chain
+        ]:
+            moves_by_record_id[record_id] = Move(min(move_days), LinkedRecords(later_records))
+    return moves_by_record_id
 
 
-def _read_days_of_carrying(session: Session, chains: Collection[str]) -> dict[str, date]:
+def _read_move_days(session: Session, chains: Collection[str]) -> dict[str, date]:
     """Map the chain of each record whose present link was made by a move, and not by a join, to that day."""
-    latest_links = {}
+    last_link_entries_by_chain = {}
     query = select(EntryRow.chain, EntryRow.tag, EntryRow.at).where(EntryRow.tag.in_((CARRIED, JOINED)))
     for batch in split_for_queries(chains):
-        for link in session.execute(query.where(EntryRow.chain.in_(batch)).order_by(EntryRow.sequence)):
-            latest_links[link.chain] = link
-    return {chain: to_local_date(link.at) for chain, link in latest_links.items() if link.tag == CARRIED}
+        for link_entry in session.execute(query.where(EntryRow.chain.in_(batch)).order_by(EntryRow.sequence)):
+            last_link_entries_by_chain[link_entry.chain] = link_entry
+    return {
+        chain: to_local_date(link_entry.at)
+        for chain, link_entry in last_link_entries_by_chain.items()
+        if link_entry.tag == CARRIED
+    }

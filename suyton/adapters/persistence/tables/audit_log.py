@@ -54,7 +54,9 @@ class EntryRow(Base):
     chain: Mapped[str]
     sequence: Mapped[int]
     key: Mapped[str]
+    """The act's idempotency key."""
     tag: Mapped[str]
+    """The event type, such as ``bloc:ballot:cast``."""
     at: Mapped[datetime]
     account_id: Mapped[str]
     account_name: Mapped[str]
@@ -66,12 +68,16 @@ class EntryRow(Base):
     on_behalf_of: Mapped[str]
     attachments: Mapped[tuple[DocumentReference, ...]] = mapped_column(Structured(tuple[DocumentReference, ...]))
     facts: Mapped[Json]
+    """The details of the act."""
     state_sum: Mapped[str]
+    """The hash of the case's stored state after the act; empty if the act changes none, and in old entries."""
     salt: Mapped[str]
     told_sum: Mapped[str]
+    """The hash of the salt and the personal data; empty in old entries, which are hashed as a whole."""
     previous_hash: Mapped[str]
     hash: Mapped[str]
     noun: Mapped[str]
+    """The case type: the part of ``chain`` before the colon."""
     unit_id: Mapped[str | None]
     bloc_id: Mapped[str | None]
     award_id: Mapped[str | None]
@@ -90,6 +96,7 @@ class AuditPositionRow(Base):
 
     entry_id: Mapped[int] = mapped_column(BIG_ID, primary_key=True, autoincrement=False)
     place: Mapped[int | None] = mapped_column(BIG_ID, unique=True)
+    """The position, counted from 1."""
 
 
 class RestoreRow(Base):
@@ -141,25 +148,35 @@ class CheckpointRow(Base):
     origin: Mapped[str] = mapped_column(primary_key=True)
     """The name of the log. A new one is begun when the old one cannot be continued."""
     size: Mapped[int] = mapped_column(BIG_ID, primary_key=True, autoincrement=False)
+    """The number of audit entries that it covers."""
     at: Mapped[datetime]
     key: Mapped[str]
     """The public key that verifies the checkpoint's signature."""
     note: Mapped[str]
+    """The text of the checkpoint, with its signatures."""
 
 
 class VerificationRow(Base):
+    """The result of one verification of the whole audit log."""
+
     __tablename__ = "verifications"
 
     id: Mapped[str] = mapped_column(primary_key=True)
     began_at: Mapped[datetime]
     ended_at: Mapped[datetime] = mapped_column(index=True)
     chains: Mapped[int]
+    """The number of audit chains."""
     broken: Mapped[int]
+    """The number of broken links; ``links`` has the first few."""
     links: Mapped[tuple[BrokenLink, ...]] = mapped_column(Structured(tuple[BrokenLink, ...]))
     book_sum: Mapped[str]
+    """The hash of the whole audit log."""
     undestroyed: Mapped[tuple[str, ...]] = mapped_column(Structured(tuple[str, ...]))
+    """The files of destroyed dossiers that could not be deleted."""
     violated: Mapped[int]
+    """The number of violations; ``violations`` has the first few."""
     stale: Mapped[int] = mapped_column(server_default="0")
+    """The number of cases whose derived columns are stale."""
     violations: Mapped[tuple[Violation, ...]] = mapped_column(Structured(tuple[Violation, ...]))
 
 
@@ -197,12 +214,15 @@ class TaskRow(Base):
 
     id: Mapped[int] = mapped_column(BIG_ID, primary_key=True)
     subject: Mapped[str]
+    """The chain (``type:id``) of the task's case."""
     act: Mapped[str]
     role: Mapped[Role] = mapped_column(EnumText(Role))
     scope_id: Mapped[str]
     since: Mapped[datetime]
     until: Mapped[datetime | None]
+    """The deadline."""
     account_id: Mapped[str]
+    """Empty if the task is for whoever holds the role."""
     title: Mapped[str]
 
 
@@ -215,7 +235,9 @@ class NoticeRow(Base):
     role: Mapped[Role] = mapped_column(EnumText(Role))
     scope_id: Mapped[str]
     subject: Mapped[str]
+    """The chain (``type:id``) of what the notice is about."""
     code: Mapped[str]
     at: Mapped[datetime]
     account_id: Mapped[str]
     facts: Mapped[Json]
+    """The parameters of the message that ``code`` names."""

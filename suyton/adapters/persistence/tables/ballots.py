@@ -14,6 +14,7 @@ class BallotRow(StateRow):
     __table_args__ = (Index(None, "owner"),)
 
     owner: Mapped[str]
+    """The chain of the ballot's round or sitting."""
     opens_at: Mapped[datetime]
     closes_at: Mapped[datetime]
     stage: Mapped[BallotStage] = mapped_column(EnumText(BallotStage))
@@ -56,6 +57,7 @@ class BallotPaperRow(Base):
     id: Mapped[str] = mapped_column(primary_key=True)
     ballot_id: Mapped[str] = mapped_column(ForeignKey("ballots.id", ondelete="CASCADE"))
     sealed: Mapped[bytes]
+    """The encrypted ballot paper."""
 
 
 class CountRow(Base):
@@ -65,6 +67,7 @@ class CountRow(Base):
 
     ballot_id: Mapped[str] = mapped_column(ForeignKey("ballots.id", ondelete="CASCADE"), primary_key=True)
     published: Mapped[str]
+    """The text of the count."""
 
 
 class TurnoutRow(Base):
@@ -76,4 +79,6 @@ class TurnoutRow(Base):
     workflow_id: Mapped[str]
     ballot_id: Mapped[str]
     cast: Mapped[int]
+    """The number of votes cast."""
     roll: Mapped[int]
+    """The number of voters."""

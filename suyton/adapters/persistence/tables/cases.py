@@ -90,6 +90,7 @@ class NominationIndexColumns:
     decided_at: Mapped[datetime | None]
     is_closed: Mapped[bool]
     is_held: Mapped[bool]
+    """Whether the nomination is on hold."""
     sitting_id: Mapped[str]
     decision_id: Mapped[str]
     decision_number: Mapped[str]
@@ -124,6 +125,7 @@ class NominationRow(NominationIndexColumns, CaseRow):
     title: Mapped[str]
     sort_name: Mapped[str]
     pack_id: Mapped[str]
+    """The id of the edition of the rules."""
     pack_sha256: Mapped[str]
     reason: Mapped[str]
     is_school_year: Mapped[bool]
@@ -217,8 +219,11 @@ class ExcessRow(Base):
     year: Mapped[int]
     at: Mapped[datetime]
     size: Mapped[int]
+    """The number of awards that the allowance permits."""
     used: Mapped[int]
+    """The number of awards that count against it."""
     per: Mapped[str]
+    """The allowance's scope: a value of `AllowanceScope`."""
 
 
 class ExcessYearRow(Base):
@@ -246,6 +251,7 @@ class NominationCountRow(Base):
     subject_kind: Mapped[SubjectKind] = mapped_column(EnumText(SubjectKind), primary_key=True)
     stage: Mapped[NominationStage] = mapped_column(EnumText(NominationStage), primary_key=True)
     cases: Mapped[int]
+    """The number of nominations."""
 
 
 class RoundRow(CaseRow):
@@ -256,6 +262,7 @@ class RoundRow(CaseRow):
     bloc_name: Mapped[str]
     year: Mapped[int]
     pack_id: Mapped[str]
+    """The id of the edition of the rules."""
     pack_sha256: Mapped[str]
     state: Mapped[BlocRound] = deferred_json_column(BlocRound)
 
@@ -296,13 +303,16 @@ class DecisionRow(CaseRow):
     province_id: Mapped[str]
     award_id: Mapped[str]
     refers_to: Mapped[str]
+    """The id of the grant that a correction or cancellation changes; otherwise empty."""
     code: Mapped[str]
+    """The verification code, by which the public finds the decision."""
     published_at: Mapped[datetime | None]
     drafted_at: Mapped[datetime]
     """When the decision was first recorded; it never changes, so lists can be paged by it."""
     kind: Mapped[DecisionKind] = mapped_column(EnumText(DecisionKind))
     honoured_name: Mapped[str]
     names: Mapped[int]
+    """The number of recipients who are not struck out."""
     signer_name: Mapped[str]
     stage_since: Mapped[datetime]
     due_at: Mapped[datetime | None]
@@ -335,9 +345,9 @@ class DecisionNumberRow(Base):
     province_id: Mapped[str] = mapped_column(primary_key=True)
     year: Mapped[int] = mapped_column(primary_key=True, autoincrement=False)
     symbol: Mapped[str] = mapped_column(primary_key=True)
-    """The suffix of the number, such as ``QĐ-UBND``, or the golden book; each has its own series.
-    """
+    """The suffix of the number, such as ``QĐ-UBND``, or the golden book; each has its own series."""
     last: Mapped[int]
+    """The number after which the series continues."""
 
 
 class NumberGivenRow(Base):
@@ -391,3 +401,4 @@ class ScoreSheetRow(Base):
     by_unit_id: Mapped[str]
     table_version: Mapped[int]
     lines: Mapped[tuple[SheetLine, ...]] = mapped_column(Structured(tuple[SheetLine, ...]))
+    """The score of each criterion."""

@@ -48,10 +48,13 @@ class FormDraftRow(Base):
 
     account_id: Mapped[str] = mapped_column(primary_key=True)
     place: Mapped[str] = mapped_column(primary_key=True, index=True)
+    """The URL of the form's page."""
     act: Mapped[str] = mapped_column(primary_key=True)
     title: Mapped[str]
     typed: Mapped[FormFieldValues] = mapped_column(Structured(FormFieldValues))
+    """The submitted values, as (field name, value)."""
     papers: Mapped[tuple[DocumentReference, ...]] = mapped_column(Structured(tuple[DocumentReference, ...]))
+    """The files that were uploaded with the form."""
     saved_at: Mapped[datetime] = mapped_column(index=True)
     tab_id: Mapped[str] = mapped_column(server_default="")
     save_number: Mapped[int] = mapped_column(server_default="0")

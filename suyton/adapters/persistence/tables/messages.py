@@ -21,7 +21,9 @@ class MessageRow(Base):
 
     id: Mapped[int] = mapped_column(BIG_ID, primary_key=True)
     sender: Mapped[str]
+    """The chain of the sending case."""
     receiver: Mapped[str]
+    """The chain of the receiving case."""
     key: Mapped[str]
     sent_at: Mapped[datetime]
     content: Mapped[ListAct | NominationWithdrawn] = mapped_column(

@@ -24,6 +24,7 @@ class ProvinceRow(Base):
     merged_into: Mapped[str]
     merged_on: Mapped[date | None]
     keyed_roles: Mapped[tuple[Role, ...]] = mapped_column(Structured(tuple[Role, ...]), server_default="[]")
+    """The roles whose holders need a passkey."""
 
 
 class OwnPapersRow(Base):
@@ -47,6 +48,7 @@ class HandoverRow(Base):
     receipt: Mapped[str]
     received_on: Mapped[date]
     dossiers: Mapped[tuple[str, ...]] = mapped_column(Structured(tuple[str, ...]))
+    """The chains of the dossiers."""
 
 
 class UnitRow(Base):
@@ -130,6 +132,7 @@ class AppointmentRow(Base):
     valid_from: Mapped[datetime] = mapped_column(primary_key=True)
     valid_to: Mapped[datetime | None]
     in_place_of: Mapped[str]
+    """The absent holder's account id, for a substitute; otherwise empty."""
 
 
 class SessionRow(Base):
@@ -143,7 +146,9 @@ class SessionRow(Base):
     expires_at: Mapped[datetime]
     used_at: Mapped[datetime]
     proved_at: Mapped[datetime | None]
+    """When the user last confirmed with a passkey."""
     awaits_key: Mapped[bool]
+    """Whether the password was accepted but the passkey is still required."""
     challenge: Mapped[str]
 
 
@@ -165,6 +170,7 @@ class LinkedIdentityRow(Base):
 
     provider: Mapped[str] = mapped_column(primary_key=True)
     subject: Mapped[str] = mapped_column(primary_key=True)
+    """The user's id at the single sign-on provider."""
     account_id: Mapped[str] = mapped_column(ForeignKey("accounts.id", ondelete="CASCADE"))
 
 
@@ -181,6 +187,7 @@ class TokenRow(Base):
     used_at: Mapped[datetime | None]
     reads_only: Mapped[bool]
     only: Mapped[str]
+    """The part of the API that the token is limited to; empty for all."""
 
 
 class AssignmentRow(Base):
@@ -218,6 +225,8 @@ class UnitNameRow(Base):
 
 
 class UnitEndingRow(Base):
+    """The merger or dissolution of a unit."""
+
     __tablename__ = "unit_endings"
     __table_args__ = (Index(None, "successor_id"),)
 

@@ -26,10 +26,13 @@ class SubjectRow(Base):
     unit_id: Mapped[str]
     standing_body_id: Mapped[str]
     earlier_id: Mapped[str] = mapped_column(server_default="")
+    """The id of the same person's earlier or duplicate record; empty if there is none."""
     workplace: Mapped[str] = mapped_column(server_default="")
     birth: Mapped[str] = mapped_column(server_default="")
+    """The date of birth (``1985-03-08``) or its year; empty if unknown."""
     staff_number: Mapped[str] = mapped_column(server_default="")
     left_in: Mapped[int | None]
+    """The year in which the person retired or left the unit."""
     name_key: Mapped[str] = mapped_column(
         default=lambda context: build_name_key(context.get_current_parameters()["name"]), server_default=""
     )
@@ -52,15 +55,18 @@ class FactRow(Base):
 
     id: Mapped[str] = mapped_column(primary_key=True)
     subject_id: Mapped[str]
+    """The id of the record."""
     kind: Mapped[FactKind] = mapped_column(EnumText(FactKind))
     year: Mapped[int]
     content: Mapped[Json]
     """The details, as JSON of the dataclass that belongs to ``kind``."""
     standing: Mapped[FactStanding] = mapped_column(EnumText(FactStanding))
+    """The status, such as declared, confirmed or struck."""
     declared_by: Mapped[str]
     declared_at: Mapped[datetime]
     confirmed_by: Mapped[str]
     evidence: Mapped[str]
+    """The hash of the file that proves the fact, or empty."""
     source: Mapped[str]
 
 
@@ -73,6 +79,7 @@ class TickRow(Base):
     nomination_id: Mapped[str] = mapped_column(index=True)
     ticked_by: Mapped[str]
     lapses_to: Mapped[FactStanding] = mapped_column(EnumText(FactStanding))
+    """The status that the fact gets when the appraisal's pass no longer stands."""
     is_lapsed: Mapped[bool]
 
 
@@ -97,6 +104,6 @@ class ClaimedAchievementRow(Base):
     __table_args__ = (Index(None, "nomination_id"),)
 
     what: Mapped[str] = mapped_column(primary_key=True)
-    """``achievement``, ``year`` or ``initiative``."""
+    """The kind of claim: ``achievement``, ``year``, ``initiative`` or ``award``."""
     key: Mapped[str] = mapped_column(primary_key=True)
     nomination_id: Mapped[str]

@@ -17,6 +17,7 @@ class OwnRulesRow(Base):
 
     province_id: Mapped[str] = mapped_column(primary_key=True)
     edition: Mapped[int] = mapped_column(primary_key=True, autoincrement=False)
+    """The edition's number."""
     content: Mapped[OwnRules] = mapped_column(Structured(OwnRules))
 
 
@@ -24,9 +25,11 @@ class RulebookRow(Base):
     __tablename__ = "rulebooks"
 
     edition: Mapped[str] = mapped_column(primary_key=True)
+    """The edition's id."""
     sha256: Mapped[str] = mapped_column(primary_key=True)
     content: Mapped[Rulebook] = mapped_column(Structured(Rulebook))
     kept_at: Mapped[datetime]
+    """When it was archived."""
 
 
 class CarriedRulesRow(Base):
@@ -45,3 +48,4 @@ class RuleEditionRow(Base):
     sha256: Mapped[str] = mapped_column(primary_key=True)
     content: Mapped[Edition] = mapped_column(Structured(Edition))
     kept_at: Mapped[datetime]
+    """When it was archived."""

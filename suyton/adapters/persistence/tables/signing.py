@@ -16,6 +16,7 @@ class CertificateRow(Base):
 
     fingerprint: Mapped[str] = mapped_column(primary_key=True)
     holder: Mapped[str]
+    """The id of the account or seal to which it is bound."""
     province_id: Mapped[str]
     subject: Mapped[str]
     issuer: Mapped[str]
@@ -25,6 +26,7 @@ class CertificateRow(Base):
     bound_at: Mapped[datetime]
     unbound_at: Mapped[datetime | None]
     tried_at: Mapped[datetime | None]
+    """When a test page was first signed with it."""
 
 
 class CertificateFileRow(Base):
@@ -42,6 +44,7 @@ class RevocationSourceRow(Base):
     id: Mapped[str] = mapped_column(primary_key=True)
     kind: Mapped[SourceKind] = mapped_column(EnumText(SourceKind))
     address: Mapped[str]
+    """The URL of the CRL or OCSP service."""
     authority: Mapped[str]
     subject: Mapped[str]
     fingerprint: Mapped[str]
@@ -75,6 +78,7 @@ class SigningBatchRow(Base):
     publish: Mapped[bool]
     begun_at: Mapped[datetime]
     beat_at: Mapped[datetime]
+    """The last heartbeat of the process that runs the batch."""
     stop_asked: Mapped[bool]
     """The only column that is written from outside the batch's own process."""
     ended_at: Mapped[datetime | None]
@@ -87,8 +91,10 @@ class SigningBatchItemRow(Base):
     position: Mapped[int] = mapped_column(primary_key=True, autoincrement=False)
     decision_id: Mapped[str]
     standing: Mapped[ItemStanding] = mapped_column(EnumText(ItemStanding))
+    """The status."""
     error: Mapped[str]
     facts: Mapped[Json]
+    """The parameters of the error's message."""
 
 
 class ReadDraftRow(Base):
@@ -99,5 +105,8 @@ class ReadDraftRow(Base):
     account_id: Mapped[str] = mapped_column(primary_key=True)
     decision_id: Mapped[str] = mapped_column(primary_key=True)
     words: Mapped[str]
+    """The hash of the content that was read."""
     sha256: Mapped[str]
+    """The hash of the file that was read."""
     is_left: Mapped[bool]
+    """Whether the user has left the decision for later."""

@@ -18,6 +18,7 @@ class SubscriptionRow(StateRow):
     state: Mapped[Subscription] = deferred_json_column(Subscription)
     is_closed: Mapped[bool]
     reached: Mapped[int] = mapped_column(BIG_ID, default=0)
+    """The audit log position up to which events were handled."""
     signing_keys: Mapped[Json] = mapped_column(default=dict)
     """The encrypted private signing keys, by public key."""
     rests_until: Mapped[datetime | None] = mapped_column(default=None)

@@ -21,6 +21,7 @@ class BookmarkRow(Base):
     account_id: Mapped[str]
     name: Mapped[str]
     address: Mapped[str]
+    """The URL of the page."""
 
 
 class NoticesSeenRow(Base):
@@ -31,6 +32,8 @@ class NoticesSeenRow(Base):
 
 
 class EmailPreferenceRow(Base):
+    """A user's e-mail address, and how often each topic (``waiting``, ``due``, ``news``) is sent."""
+
     __tablename__ = "mail_wishes"
 
     account_id: Mapped[str] = mapped_column(primary_key=True)
@@ -53,8 +56,11 @@ class SentEmailRow(Base):
     subject: Mapped[str]
     text: Mapped[str]
     refusal: Mapped[str]
+    """The SMTP error, if the mail server rejected it."""
     rhythm: Mapped[EmailFrequency] = mapped_column(EnumText(EmailFrequency), server_default="morning")
+    """The frequency under which it was sent."""
     reported: Mapped[tuple[str, ...] | None] = mapped_column(Structured(tuple[str, ...]))
+    """The ids of the tasks and notices that it covers; NULL if an older version sent it."""
 
 
 class MailOutageRow(Base):
@@ -72,6 +78,7 @@ class DisciplineAccessLogRow(Base):
     __tablename__ = "record_readers"
 
     subject_id: Mapped[str] = mapped_column(primary_key=True)
+    """The id of the record."""
     account_id: Mapped[str] = mapped_column(primary_key=True)
     day: Mapped[date] = mapped_column(primary_key=True)
 

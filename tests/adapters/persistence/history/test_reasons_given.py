@@ -16,5 +16,5 @@ def test_short_reasons_are_looked_for_among_the_latest_acts_alone(database, monk
     # In English: a signature is missing; the minutes are missing
     assert database.user_data.list_recent_reasons(*args) == ("Thiếu chữ ký", "Thiếu biên bản")
     assert database.user_data.list_recent_reasons(LEADER.account_id, ["another:act"]) == ()
-    monkeypatch.setattr("suyton.adapters.persistence.accounts.user_data.LOOKED_THROUGH", 3)
+    monkeypatch.setattr("suyton.adapters.persistence.accounts.user_data.MAX_ACTS_SEARCHED", 3)
     assert database.user_data.list_recent_reasons(*args) == ("Thiếu chữ ký",)

@@ -52,14 +52,14 @@ def test_a_line_says_of_a_case_what_its_state_says(database_with_returns):
     ("order", "units"),
     [(CaseOrder.NEWEST, "43210"), (CaseOrder.DUE, "23014"), (CaseOrder.NAME, "01234"), (CaseOrder.WAITING, "43210")],
 )
-@pytest.mark.parametrize("turned", [False, True])
+@pytest.mark.parametrize("reverse", [False, True])
 @pytest.mark.parametrize("limit", [1, 2, 5])
-def test_a_list_is_sorted_and_paged_both_ways(database_with_returns, order, units, turned, limit):
+def test_a_list_is_sorted_and_paged_both_ways(database_with_returns, order, units, reverse, limit):
     lines = partial(
-        database_with_returns.case_queries.list_nomination_rows, NominationFilter(), order, limit=limit, turned=turned
+        database_with_returns.case_queries.list_nomination_rows, NominationFilter(), order, limit=limit, reverse=reverse
     )
     listed = "".join(row.unit_id[1:] for page in iterate_pages(lines) for row in page)
-    assert listed == (units[::-1] if turned else units)
+    assert listed == (units[::-1] if reverse else units)
 
 
 def _join_unit_ids(database: Database, filters: NominationFilter) -> str:
@@ -141,15 +141,15 @@ def test_a_persons_tasks_are_counted_by_what_they_are_on(database_with_returns):
 def test_the_pages_of_a_list_follow_the_deadline_that_is_shown(database):
     queries = populate(database).database.case_queries
     of_bloc = Visibility(everything=False, round_ids=("2023.vhxh", "2024.vhxh", "2024.kinh-te"))
-    for visibility, turned in product((EVERYTHING, of_bloc), (False, True)):
+    for visibility, reverse in product((EVERYTHING, of_bloc), (False, True)):
         filters = NominationFilter(visible_to=visibility)
         own_rows = queries.list_nomination_rows(filters, limit=500).items
         shown_rows = queries.add_list_deadlines(own_rows, visibility)
         assert shown_rows != own_rows
         deadlines = {row.id: row.due_at or datetime.max.replace(tzinfo=UTC) for row in shown_rows}
 
-        read_page = partial(queries.list_nomination_rows, filters, CaseOrder.DUE, limit=3, turned=turned)
+        read_page = partial(queries.list_nomination_rows, filters, CaseOrder.DUE, limit=3, reverse=reverse)
         ids = [row.id for row in chain.from_iterable(iterate_pages(read_page))]
 
         assert sorted(ids) == sorted(deadlines)
-        assert [deadlines[id_] for id_ in ids] == sorted(deadlines.values(), reverse=turned)
+        assert [deadlines[id_] for id_ in ids] == sorted(deadlines.values(), reverse=reverse)

@@ -47,10 +47,10 @@ def join_unit_ids(database: Database, filters: TodoCategory = TodoCategory(), **
 
 def test_a_queue_is_narrowed_sorted_and_paged(database_with_tasks):
     assert join_unit_ids(database_with_tasks) == "2031", "last what cannot be done before others have answered"
-    assert join_unit_ids(database_with_tasks, turned=True) == "1302"
+    assert join_unit_ids(database_with_tasks, reverse=True) == "1302"
     assert join_unit_ids(database_with_tasks, order=CaseOrder.NAME) == "0123"
     assert join_unit_ids(database_with_tasks, order=CaseOrder.WAITING) == "2103"
-    assert join_unit_ids(database_with_tasks, start=1, limit=2) == "03"
+    assert join_unit_ids(database_with_tasks, offset=1, limit=2) == "03"
     assert join_unit_ids(database_with_tasks, TodoCategory(act=APPRAISE)) == "201"
     assert join_unit_ids(database_with_tasks, TodoCategory(is_late=True)) == "1"
     assert join_unit_ids(database_with_tasks, TodoCategory(is_asked=True)) == "1"
