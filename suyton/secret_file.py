@@ -29,10 +29,10 @@ def replace_file_atomically(file: Path, text: str) -> None:
 
 
 def _copy_owner_and_mode(source: Path, target: Path) -> None:
-    old = source.stat()
-    new = target.stat()
-    if (old.st_uid, old.st_gid) != (new.st_uid, new.st_gid):
-        os.chown(target, old.st_uid, old.st_gid)
+    source_stat = source.stat()
+    target_stat = target.stat()
+    if (source_stat.st_uid, source_stat.st_gid) != (target_stat.st_uid, target_stat.st_gid):
+        os.chown(target, source_stat.st_uid, source_stat.st_gid)
     shutil.copystat(source, target)  # includes an access control list
     target.touch()
 

@@ -41,28 +41,30 @@ ABANDONED = timedelta(days=1)
 class Stores:
     """The locations of a service's persistent data."""
 
-    databases: Mapping[str, str]
+    database_urls: Mapping[str, str]
     """Database URLs by their name in a backup, in the order in which they are copied."""
-    documents: Path | None
+    documents_dir: Path | None
     """None if documents are in a bucket, which has its own means of backup."""
-    home: Path | None = None
+    data_dir: Path | None = None
     """The folder of an embedded service."""
-    service: str = ""
+    service_url: str = ""
     """The database URL for the service's role, if a different role owns the database."""
 
     @classmethod
-    def locate(cls, environ: Mapping[str, str], home: Path) -> Self:
-        """Find the stores in the settings, else those of the embedded service in ``home``."""
+    def locate(cls, environ: Mapping[str, str], data_dir: Path) -> Self:
+        """Find the stores in the settings, else those of the embedded service in ``data_dir``."""
         if "SUYTON_DATABASE_URL" in environ:
             settings = Settings.read(environ)
             temporal_urls = {f"engine-{number}": url for number, url in enumerate(settings.engine_database_urls, 1)}
             owner_url = settings.owner_database_url
             service_url = settings.database_url
             main_url_by_name = {MAIN_DATABASE: owner_url or service_url}
-            return cls(temporal_urls | main_url_by_name, settings.store_dir, service=service_url if owner_url else "")
+            return cls(
+                temporal_urls | main_url_by_name, settings.store_dir, service_url=service_url if owner_url else ""
+            )
 
-        temporal_urls = {"engine-1": f"sqlite:///{(home / 'temporal.db').absolute()}"}
-        return cls(temporal_urls | {MAIN_DATABASE: build_sqlite_url(home)}, home / DOCUMENTS, home)
+        temporal_urls = {"engine-1": f"sqlite:///{(data_dir / 'temporal.db').absolute()}"}
+        return cls(temporal_urls | {MAIN_DATABASE: build_sqlite_url(data_dir)}, data_dir / DOCUMENTS, data_dir)
 
 
 @command
@@ -90,24 +92,24 @@ def _is_older_backup(folder: Path) -> bool:
 
 
 def _run_and_record(stores: Stores, job: Job, action: Callable[[], int]) -> int:
-    """Run the job, and record its outcome for the administrators."""
+    """Run the job, whose ``action`` returns an exit status, and record its outcome for the administrators."""
     try:
-        status = action()
+        exit_status = action()
     except Exception as error:
         _record_outcome(stores, job, describe_operator_error(error, get_console_language()) or type(error).__name__)
         raise
-    _record_outcome(stores, job, format_console_message("console.backup.found_damage") if status else "")
-    return status
+    _record_outcome(stores, job, format_console_message("console.backup.found_damage") if exit_status else "")
+    return exit_status
 
 
-def _record_outcome(stores: Stores, job: Job, failure: str) -> None:
+def _record_outcome(stores: Stores, job: Job, failure_message: str) -> None:
     """Record the job's outcome if the database is usable; otherwise the backup's age reveals the failure later."""
-    url = stores.service or stores.databases[MAIN_DATABASE]  # the owner's URL may be the cause
+    url = stores.service_url or stores.database_urls[MAIN_DATABASE]  # the owner's URL may be the cause
     with suppress(SQLAlchemyError, CannotStart):
         if copying.find_database_state(url) is copying.DatabaseState.FILLED:
             with Database.connect(url) as database:
-                if failure:
-                    database.jobs.record_failure(job, failure)
+                if failure_message:
+                    database.jobs.record_failure(job, failure_message)
                 else:
                     database.jobs.clear_failure(job)
 
@@ -118,10 +120,10 @@ def create_backup(stores: Stores, folder: Path, keep_days: int = 0) -> int:
     With ``keep_days``, also remove the backups older than that, and the copies of documents that the service
     destroyed more than that many days ago.
     """
-    backup_dir, damaged_hashes = write_backup_folder(stores, folder, must_be_sound=True)
+    backup_dir, damaged_hashes = write_backup_folder(stores, folder, refuses_corrupt_copy=True)
 
     may_lack_documents = False
-    with Database.connect(stores.databases[MAIN_DATABASE]) as database:
+    with Database.connect(stores.database_urls[MAIN_DATABASE]) as database:
         database.note_backup(datetime.now(UTC))
         if database.case_queries.is_database_ready():  # a database of another version is backed up too
             may_lack_documents = any(result.broken for result in database.verifications.list_latest_results())
@@ -129,32 +131,32 @@ def create_backup(stores: Stores, folder: Path, keep_days: int = 0) -> int:
     if keep_days:
         _prune_backups(folder, timedelta(days=keep_days), keep_documents=may_lack_documents)
 
-    status = print_copied_stores(f"In {backup_dir}", stores, damaged_hashes)
+    exit_status = print_copied_stores(f"In {backup_dir}", stores, damaged_hashes)
     advice_key = "after_damage" if may_lack_documents else "unchecked"
     click.echo(format_console_message(f"console.backup.{advice_key}", folder=folder))
-    return status
+    return exit_status
 
 
 def write_backup_folder(
-    stores: Stores, folder: Path, suffix: str = "", *, must_be_sound: bool = False
+    stores: Stores, backups_dir: Path, name_suffix: str = "", *, refuses_corrupt_copy: bool = False
 ) -> tuple[Path, tuple[str, ...]]:
-    """Copy the databases and documents; return the new folder and the hashes of damaged documents."""
-    check_folder_outlives_container(folder)
-    while (backup_dir := folder / f"{datetime.now(UTC):{NAME_FORMAT}}{suffix}").exists():
+    """Copy the databases and documents into a new subfolder; return it and the hashes of damaged documents."""
+    check_folder_outlives_container(backups_dir)
+    while (backup_dir := backups_dir / f"{datetime.now(UTC):{NAME_FORMAT}}{name_suffix}").exists():
         time.sleep(0.1)
     unfinished_dir = backup_dir.with_suffix(UNFINISHED)
     unfinished_dir.mkdir(mode=0o700, parents=True)
 
     try:
         description = describe_main_database(stores)
-        for name, url in stores.databases.items():
+        for name, url in stores.database_urls.items():
             copying.back_up_database(url, unfinished_dir / name)
-            if must_be_sound:
+            if refuses_corrupt_copy:
                 _check_copy_not_corrupt(unfinished_dir / name)
         damaged_hashes: tuple[str, ...] = ()
-        if stores.documents is not None:
-            damaged_hashes = FolderStore(stores.documents).copy_documents_to(FolderStore(folder / DOCUMENTS))
-        BackupFolder(unfinished_dir).write_about(description, stores.databases)
+        if stores.documents_dir is not None:
+            damaged_hashes = FolderStore(stores.documents_dir).copy_documents_to(FolderStore(backups_dir / DOCUMENTS))
+        BackupFolder(unfinished_dir).write_about(description, stores.database_urls)
     except BaseException:  # a partial backup would keep a full disk full
         rmtree(unfinished_dir, ignore_errors=True)
         raise
@@ -173,79 +175,79 @@ def _check_copy_not_corrupt(file: Path) -> None:
 
 
 def describe_main_database(stores: Stores) -> str:
-    url = stores.databases.get(MAIN_DATABASE)
+    url = stores.database_urls.get(MAIN_DATABASE)
     state = copying.find_database_state(url) if url else copying.DatabaseState.MISSING
     if url and state is copying.DatabaseState.FILLED:
         return copying.describe_act_count_and_last_time(url)
     return "an empty database" if state is copying.DatabaseState.EMPTY else "a missing database"
 
 
-def _prune_backups(folder: Path, age: timedelta, *, keep_documents: bool) -> None:
-    """Remove backups and documents older than ``age``, and interrupted backups.
+def _prune_backups(folder: Path, max_age: timedelta, *, keep_documents: bool) -> None:
+    """Remove backups and documents older than ``max_age``, and interrupted backups.
 
     ``keep_documents`` keeps all documents: one that the service has lost looks like one that it destroyed, and the
     backup may have the only copy.
     """
     now = datetime.now(UTC).timestamp()
 
-    def is_older(path: Path, age: timedelta) -> bool:
-        return now - path.stat().st_mtime > age.total_seconds()
+    def is_older(path: Path, max_age: timedelta) -> bool:
+        return now - path.stat().st_mtime > max_age.total_seconds()
 
     for backup_dir in folder.glob("????-??-??T*"):
-        if is_older(backup_dir, ABANDONED if backup_dir.suffix == UNFINISHED else age):
+        if is_older(backup_dir, ABANDONED if backup_dir.suffix == UNFINISHED else max_age):
             rmtree(backup_dir)
     for document in (folder / DOCUMENTS).glob("??/*"):
-        if not keep_documents and is_older(document, age):
+        if not keep_documents and is_older(document, max_age):
             document.unlink()
 
 
 def verify_newest_backup(stores: Stores, folder: Path) -> int:
     """Test-restore each database, then verify the audit log and the documents. Return 1 on damage."""
-    from suyton.cli.production import verify_audit_log_and_documents
+    from suyton.cli.verification.audit_log import verify_audit_log_and_documents
 
     backup = BackupFolder.find(folder)
-    server_url = stores.databases[MAIN_DATABASE]
+    server_url = stores.database_urls[MAIN_DATABASE]
     click.echo(f"Checking {backup.path}: {backup.read_description()}.")
 
-    parts = sorted(backup.list_parts() | set(stores.databases))
-    intact_parts = [name for name in parts if _report_whether_part_is_intact(backup, name)]
-    if intact_parts != parts:
+    database_names = sorted(backup.list_parts() | set(stores.database_urls))
+    intact_names = [name for name in database_names if _report_whether_part_is_intact(backup, name)]
+    if intact_names != database_names:
         return 1
 
-    for name in parts[:-1]:  # Temporal's; the main database sorts last
+    for name in database_names[:-1]:  # Temporal's; the main database sorts last
         with copying.restore_to_temp_database(backup.path / name, server_url):
             click.echo(format_console_message("console.backup.part_restorable", name=name))
     with (
         copying.restore_to_temp_database(backup.path / MAIN_DATABASE, server_url) as url,
-        Database.connect(url) as copy,
+        Database.connect(url) as restored_database,
     ):
-        copy.migrate()  # the backup may be of an earlier version
-        status = verify_audit_log_and_documents(copy, backup.documents)
-    if status:
+        restored_database.migrate()  # the backup may be of an earlier version
+        exit_status = verify_audit_log_and_documents(restored_database, backup.documents)
+    if exit_status:
         click.echo(format_console_message("console.backup.take_another"))
-    return status
+    return exit_status
 
 
-def _report_whether_part_is_intact(checked: BackupFolder, name: str) -> bool:
+def _report_whether_part_is_intact(backup: BackupFolder, name: str) -> bool:
     try:
-        checked.check_part(name)
+        backup.check_part(name)
     except copying.BackupDamaged as error:
         click.echo(f"✗ {error.format_message(get_console_language())}")
         return False
     return True
 
 
-def print_copied_stores(heading: str, stores: Stores, damaged: Iterable[str]) -> int:
+def print_copied_stores(heading: str, stores: Stores, damaged_hashes: Iterable[str]) -> int:
     """Print what was copied. Return 1 if a damaged document was skipped, else 0."""
-    names = [*stores.databases, *([DOCUMENTS] if stores.documents else [])]
+    names = [*stores.database_urls, *([DOCUMENTS] if stores.documents_dir else [])]
     click.echo(f"{heading}: {', '.join(names)}.")
 
-    if len(stores.databases) == 1:
+    if len(stores.database_urls) == 1:
         click.echo(
             "Temporal's database is not among them, so run `suyton repair` after a restore, once the service "
             "has started. To include it in backups, set SUYTON_ENGINE_DATABASE_URLS."
         )
 
-    for sha256 in damaged:
+    for sha256 in damaged_hashes:
         click.echo(f"✗ document {sha256} is damaged and was left out.")
-    return int(bool(damaged))
+    return int(bool(damaged_hashes))

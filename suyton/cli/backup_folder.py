@@ -62,8 +62,8 @@ class BackupFolder:
         if not (self.path / name).is_file():
             raise BackupDamaged(self.path / name, "missing")
         check_backup_readable(self.path / name)
-        expected = self._read_hashes().get(name)
-        if expected and expected != self._hash_part(name):
+        expected_hash = self._read_hashes().get(name)
+        if expected_hash and expected_hash != self._hash_part(name):
             raise BackupDamaged(self.path / name, f"SHA-256 ≠ {ABOUT}")
 
     def _read_about(self) -> str:

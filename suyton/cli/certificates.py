@@ -64,20 +64,22 @@ def bind_certificate(environ: Mapping[str, str], holder: str, file: Path, provin
         binding = BoundCertificate(holder, province_id, certificate_details, datetime.now(UTC))
 
         try:
-            trust = _open_trust_store(database, environ)
+            trust_store = _open_trust_store(database, environ)
             validation_warning = ""
         except SettingsFault as error:
-            trust = TrustFolder(None)
+            trust_store = TrustFolder(None)
             validation_warning = f"Its path was not validated. {error}"
-        binder = CertificateBinder(trust, database.certificates, database.revocations)
-        content = file.read_bytes()
-        asyncio.run(binder.validate_and_bind(binding, content, actor, f"command:{certificate_details.fingerprint}"))
+        binder = CertificateBinder(trust_store, database.certificates, database.revocations)
+        certificate_bytes = file.read_bytes()
+        asyncio.run(
+            binder.validate_and_bind(binding, certificate_bytes, actor, f"command:{certificate_details.fingerprint}")
+        )
 
         expires_at = certificate_details.valid_to.astimezone(HANOI)
         click.echo(f"{certificate_details.subject}: signs for {holder}, until {expires_at:%Y-%m-%d}.")
         if validation_warning:
             click.echo(validation_warning)
-        elif problem := find_signing_certificate_problem(content, trust):
+        elif problem := find_signing_certificate_problem(certificate_bytes, trust_store):
             click.echo(f"It cannot sign yet. {format_refusal(problem)}")
 
 
@@ -90,8 +92,8 @@ def unbind_certificate(environ: Mapping[str, str], fingerprint: str, reason: str
     """Stop accepting a certificate's signatures."""
     with _connect_database(environ) as database:
         actor = _find_actor(database, administrator)
-        key = f"command:{fingerprint}:unbound"
-        database.certificates.unbind(fingerprint, actor, key, datetime.now(UTC), reason)
+        idempotency_key = f"command:{fingerprint}:unbound"
+        database.certificates.unbind(fingerprint, actor, idempotency_key, datetime.now(UTC), reason)
     click.echo(f"{fingerprint}: can no longer sign. Its earlier signatures stay valid.")
 
 

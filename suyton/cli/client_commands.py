@@ -33,7 +33,7 @@ DONE = 0
 REFUSED = 1
 USAGE_ERROR = 2
 TOKEN = "SUYTON_CLIENT_TOKEN"  # noqa: S105 (the name of an environment variable)
-TOKEN_FILE = "SUYTON_CLIENT_FILE"  # noqa: S105 (the name of an environment variable)
+TOKEN_FILE_VARIABLE = "SUYTON_CLIENT_FILE"  # noqa: S105 (the name of an environment variable)
 ADDRESS = "SUYTON_CLIENT_ADDRESS"
 GROUP_AND_OTHER_BITS = 0o077
 LATEST_ENTRIES = 50
@@ -61,7 +61,7 @@ class ClientContext:
 
 
 def _token_file_path(environ: Mapping[str, str]) -> Path:
-    return Path(environ.get(TOKEN_FILE) or Path.home() / ".config" / "suyton" / "token")
+    return Path(environ.get(TOKEN_FILE_VARIABLE) or Path.home() / ".config" / "suyton" / "token")
 
 
 def _language_file_path(environ: Mapping[str, str]) -> Path:
@@ -115,33 +115,33 @@ def _read_url_and_token(ctx: ClientContext) -> tuple[str, str]:
     url = ctx.url or ctx.environ.get(ADDRESS, "")
     token = ctx.environ.get(TOKEN, "")
     terminal = ctx.terminal
-    file = _token_file_path(ctx.environ)
+    token_file = _token_file_path(ctx.environ)
     if token:
         return url or LOCAL_URL, token
 
-    if not file.is_file():
-        raise UsageFault(terminal.format_message("no_token", file=file, variable=TOKEN))
+    if not token_file.is_file():
+        raise UsageFault(terminal.format_message("no_token", file=token_file, variable=TOKEN))
     # Windows has no such bits: it reports them as set, and protects the file by its folder.
-    if sys.platform != "win32" and file.stat().st_mode & GROUP_AND_OTHER_BITS:
-        raise UsageFault(terminal.format_message("token_open", file=file))
+    if sys.platform != "win32" and token_file.stat().st_mode & GROUP_AND_OTHER_BITS:
+        raise UsageFault(terminal.format_message("token_open", file=token_file))
 
-    words = file.read_text("utf-8").split()
-    if not 1 <= len(words) <= 2:
-        raise UsageFault(terminal.format_message("no_token", file=file, variable=TOKEN))
-    saved_url = words[0] if len(words) == 2 else LOCAL_URL
-    return url or saved_url, words[-1]
+    saved_fields = token_file.read_text("utf-8").split()
+    if not 1 <= len(saved_fields) <= 2:
+        raise UsageFault(terminal.format_message("no_token", file=token_file, variable=TOKEN))
+    saved_url = saved_fields[0] if len(saved_fields) == 2 else LOCAL_URL
+    return url or saved_url, saved_fields[-1]
 
 
 @client_command
 @click.argument("login", help="A username, or an invitation link for a service account.")
 def sign_in(ctx: ClientContext, login: str) -> int:
-    link_url, is_link, _ = login.partition("/join/")
-    address = ctx.url or (link_url if is_link else ctx.environ.get(ADDRESS)) or LOCAL_URL
+    link_url, join_path, _ = login.partition("/join/")
+    service_url = ctx.url or (link_url if join_path else ctx.environ.get(ADDRESS)) or LOCAL_URL
     terminal = ctx.terminal
-    file = _token_file_path(ctx.environ)
+    token_file = _token_file_path(ctx.environ)
 
     body: Json
-    if is_link:
+    if join_path:
         path = "/tokens/of-programs"
         body = {"link": login}
     else:
@@ -149,16 +149,18 @@ def sign_in(ctx: ClientContext, login: str) -> int:
         body = {"login": login, "days": TOKEN_DAYS}
         body["password"] = _read_secret(terminal.format_message("password"))
 
-    with ServiceConnection(address) as connection:
+    with ServiceConnection(service_url) as connection:
         headers = {"Accept-Language": ctx.language}
         response = connection.send("POST", path, json=body | {"name": "suyton"}, headers=headers)
 
-    file.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
-    file.unlink(missing_ok=True)
-    file.touch(mode=0o600)
-    file.write_text(f"{address} {response['token']}\n", "utf-8")
+    token_file.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
+    token_file.unlink(missing_ok=True)
+    token_file.touch(mode=0o600)
+    token_file.write_text(f"{service_url} {response['token']}\n", "utf-8")
     _language_file_path(ctx.environ).write_text(f"{ctx.language}\n", "utf-8")
-    terminal.print_message(terminal.format_message("signed_in", address=remove_credentials(address), file=file))
+    terminal.print_message(
+        terminal.format_message("signed_in", address=remove_credentials(service_url), file=token_file)
+    )
     return DONE
 
 
@@ -169,6 +171,7 @@ def _read_secret(prompt: str) -> str:
 
 @client_command
 def list_tasks(ctx: ClientContext) -> int:
+    """Print the user's tasks. A task's ``subject`` is its case, as ``type:id``, and ``until`` is its deadline."""
     terminal = ctx.terminal
     tasks = list(ctx.connect().work.tasks())
     rows = (
@@ -201,21 +204,21 @@ def show_history(ctx: ClientContext, case: str) -> int:
     history = ctx.connect().work.history(chain=chain)
     columns = ["at", "who", "act", "reason"]
     if chain:
-        lines = list(history)
+        history_items = list(history)
     else:
-        lines = list(islice(history, LATEST_ENTRIES))
+        history_items = list(islice(history, LATEST_ENTRIES))
         columns.append("case")
 
-    rows = (_format_history_line(terminal, line, with_case=not chain) for line in lines)
-    terminal.print_results(lines, *columns, rows=rows)
+    rows = (_format_history_line(terminal, history_item, with_case=not chain) for history_item in history_items)
+    terminal.print_results(history_items, *columns, rows=rows)
     return DONE
 
 
-def _format_history_line(terminal: Terminal, line: Mapping[str, Any], *, with_case: bool) -> tuple[str, ...]:
-    entry = line["entry"]
+def _format_history_line(terminal: Terminal, history_item: Mapping[str, Any], *, with_case: bool) -> tuple[str, ...]:
+    entry = history_item["entry"]
     cells = (
         terminal.format_time(entry["at"]),
-        _format_actor(terminal, line),
+        _format_actor(terminal, history_item),
         terminal.translate_term("tag", entry["tag"]),
         entry["reason"],
     )
@@ -240,6 +243,7 @@ def _print_summary(terminal: Terminal, summary: Mapping[str, Any]) -> None:
 
 
 def _format_step(terminal: Terminal, step: Mapping[str, Any]) -> tuple[str, ...]:
+    """Format one step of a summary's history. Its ``details`` name the actor, or describe a step that nobody took."""
     act_label = step["step_name"]
     if step["is_undone"]:
         act_label = terminal.format_message("summary.undone", step=act_label)
@@ -252,17 +256,19 @@ def _format_step(terminal: Terminal, step: Mapping[str, Any]) -> tuple[str, ...]
     return terminal.format_time(step["at"]), actor_label, act_label, step["reason"]
 
 
-def _format_awaited(terminal: Terminal, awaited: Mapping[str, Any]) -> str:
-    key = "summary.awaited_by" if awaited["due_at"] else "summary.awaited"
-    return terminal.format_message(key, act=awaited["action_name"], who="; ".join(awaited["who"]), at=awaited["due_at"])
+def _format_awaited(terminal: Terminal, awaited_act: Mapping[str, Any]) -> str:
+    key = "summary.awaited_by" if awaited_act["due_at"] else "summary.awaited"
+    return terminal.format_message(
+        key, act=awaited_act["action_name"], who="; ".join(awaited_act["who"]), at=awaited_act["due_at"]
+    )
 
 
-def _format_actor(terminal: Terminal, line: Mapping[str, Any]) -> str:
+def _format_actor(terminal: Terminal, history_item: Mapping[str, Any]) -> str:
     """Format the actor of an audit entry; for a signature that the office entered, name signer and enterer."""
-    signature = line.get("signature") or {}
+    signature = history_item.get("signature") or {}
     if signature.get("entered_by"):
         return terminal.format_signer_and_enterer(signature)
-    return str((line.get("caused_by") or {}).get("name") or line["entry"]["account_name"])
+    return str((history_item.get("caused_by") or {}).get("name") or history_item["entry"]["account_name"])
 
 
 @client_command
@@ -314,8 +320,8 @@ def _read_proposal_toml(terminal: Terminal, file: Path) -> Json:
         file_names = [name_or_names] if isinstance(name_or_names, str) else name_or_names
         proposal["dossier"] += [(kind, file.parent / name) for name in file_names]
 
-    if missing_papers := [str(paper) for _, paper in proposal["dossier"] if not paper.is_file()]:
-        raise UsageFault(terminal.format_message("paper_missing", file=file, papers=", ".join(missing_papers)))
+    if missing_paths := [str(path) for _, path in proposal["dossier"] if not path.is_file()]:
+        raise UsageFault(terminal.format_message("paper_missing", file=file, papers=", ".join(missing_paths)))
     return proposal
 
 
@@ -342,8 +348,8 @@ def _check_field_names(terminal: Terminal, proposal: Json, parameters: Mapping[s
 def _submit_proposal(suyton: Suyton, terminal: Terminal, proposal: Json, *, again: bool) -> Json:
     """Upload the dossier and submit the proposal; unless `again`, resending the same content is idempotent."""
     _check_field_names(terminal, proposal, signature(suyton.nominations.propose).parameters)
-    papers = [suyton.documents.store(file=file, kind=kind) for kind, file in proposal["dossier"]]
-    fields = proposal | {"dossier": papers}
+    stored_files = [suyton.documents.store(file=file, kind=kind) for kind, file in proposal["dossier"]]
+    fields = proposal | {"dossier": stored_files}
     content_hash = hash_text(json.dumps(fields, sort_keys=True, default=str))
     receipt = suyton.nominations.propose(**fields, key=str(uuid4()) if again else content_hash)
     nomination_id = parse_chain(receipt["chain"]).id
@@ -369,26 +375,26 @@ def sign_decisions(ctx: ClientContext, decision_ids: Sequence[str], folder: Path
         suyton.decisions.prepare(decision["id"])
         # Before the download, so that a change between the two refuses the signature.
         briefings.append(suyton.decisions.briefing(decision["id"]))
-        file = folder / f"{decision['id']}.pdf"
-        file.write_bytes(suyton.decisions.paper(decision["id"], "prepared"))
-        rows.append((decision["id"], decision["title"], str(len(decision["recipients"])), str(file)))
+        pdf_file = folder / f"{decision['id']}.pdf"
+        pdf_file.write_bytes(suyton.decisions.paper(decision["id"], "prepared"))
+        rows.append((decision["id"], decision["title"], str(len(decision["recipients"])), str(pdf_file)))
     terminal.print_results(decisions, "decision", "title", "recipients", "file", rows=rows)
     for briefing in briefings:
         _print_briefing(terminal, briefing)
 
     has_key = decisions and suyton.organisation.signing(decisions[0]["province_id"])["has_own_key"]
-    secret = _read_secret(terminal.format_message("pin")) if has_key else ""
-    if not secret:
+    pin = _read_secret(terminal.format_message("pin")) if has_key else ""
+    if not pin:
         terminal.print_message(terminal.format_message("not_signed"))
         return DONE
 
-    revisions = {briefing["id"]: briefing["revision"] for briefing in briefings}
+    revisions_by_decision_id = {briefing["id"]: briefing["revision"] for briefing in briefings}
     batch = suyton.decisions.begin_batch(
-        act="sign", decision_ids=list(revisions), secret=secret, expected_revisions=revisions
+        act="sign", decision_ids=list(revisions_by_decision_id), secret=pin, expected_revisions=revisions_by_decision_id
     )
     while batch["ended_at"] is None and batch["standing"] != "interrupted":
         finished_count = sum(result["standing"] != "waiting" for result in batch["items"])
-        show_progress(f"{finished_count}/{len(revisions)}")
+        show_progress(f"{finished_count}/{len(revisions_by_decision_id)}")
         time.sleep(0.5)
         batch = suyton.decisions.batch(batch["id"])
     return _report_signing_results(terminal, batch["items"])
@@ -396,10 +402,10 @@ def sign_decisions(ctx: ClientContext, decision_ids: Sequence[str], folder: Path
 
 def _print_briefing(terminal: Terminal, briefing: Mapping[str, Any]) -> None:
     """Print a decision's prizes and warnings to standard error, beside the prompt for the PIN."""
-    total = terminal.format_message(
+    total_text = terminal.format_message(
         "to_recover" if briefing["kind"] == "cancel" else "prizes", vnd=briefing["expected_total_vnd"]
     )
-    terminal.print_message(f"{briefing['id']}  {total}")
+    terminal.print_message(f"{briefing['id']}  {total_text}")
 
     warnings_by_nomination_id = defaultdict(list)
     for warning in briefing["warnings"]:
@@ -408,10 +414,10 @@ def _print_briefing(terminal: Terminal, briefing: Mapping[str, Any]) -> None:
         terminal.print_message(f"  ! {text}")
 
     for recipient in briefing["recipients"]:
-        prize = terminal.format_message("prize", vnd=recipient["expected_prize_vnd"])
-        terminal.print_message(f"  {recipient['label']}: {prize}")
-        if words := recipient["corrected_to"] or recipient["citation"]:
-            terminal.print_message(f"    {words}")
+        prize_text = terminal.format_message("prize", vnd=recipient["expected_prize_vnd"])
+        terminal.print_message(f"  {recipient['label']}: {prize_text}")
+        if printed_text := recipient["corrected_to"] or recipient["citation"]:
+            terminal.print_message(f"    {printed_text}")
         for text in warnings_by_nomination_id[recipient["nomination_id"]]:
             terminal.print_message(f"    ! {text}")
 
@@ -427,8 +433,8 @@ def _report_signing_results(terminal: Terminal, results: Sequence[Mapping[str, A
 def _upload_signed_pdf(suyton: Suyton, terminal: Terminal, decision_ids: Sequence[str], file: Path) -> int:
     if len(decision_ids) != 1 or not file.is_file():
         raise UsageFault(terminal.format_message("signed_wrong", file=file))
-    (decision,) = decision_ids
+    (decision_id,) = decision_ids
     document = suyton.documents.store(file=file, kind="signature")
-    suyton.decisions.sign(decision, document=document)
-    terminal.print_message(f"✓ {decision}")
+    suyton.decisions.sign(decision_id, document=document)
+    terminal.print_message(f"✓ {decision_id}")
     return DONE

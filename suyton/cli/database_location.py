@@ -7,10 +7,10 @@ from suyton.process import CannotStart, build_sqlite_url
 from suyton.settings import DatabaseSettings
 
 
-def locate_database(environ: Mapping[str, str], home: Path) -> str:
-    """Return the database's URL from the settings, else from ``home``; raise SettingsFault or CannotStart."""
+def locate_database(environ: Mapping[str, str], data_dir: Path) -> str:
+    """Return the database's URL from the settings, else from ``data_dir``; raise SettingsFault or CannotStart."""
     if "SUYTON_DATABASE_URL" in environ:
         return DatabaseSettings.read(environ).database_url
-    if (home / "suyton.db").exists():
-        return build_sqlite_url(home)
-    raise CannotStart(f"There is no database in {home}. Name its folder with --var, or set SUYTON_DATABASE_URL.")
+    if (data_dir / "suyton.db").exists():
+        return build_sqlite_url(data_dir)
+    raise CannotStart(f"There is no database in {data_dir}. Name its folder with --var, or set SUYTON_DATABASE_URL.")

@@ -46,12 +46,12 @@ def report_checks(checks: Mapping[str, Check]) -> Iterator[Severity]:
             for diagnosis in check():
                 diagnoses.append(diagnosis)
         except Exception as error:
-            failure = _describe_failure(error)
-            first_title = first_title_by_cause.setdefault(failure.message, title)
-            same_cause = Diagnosis(
+            failure_diagnosis = _describe_failure(error)
+            first_title = first_title_by_cause.setdefault(failure_diagnosis.message, title)
+            same_cause_diagnosis = Diagnosis(
                 Severity.UNCHECKED, format_console_message("console.doctor.same_cause", check=first_title)
             )
-            diagnoses.append(failure if first_title == title else same_cause)
+            diagnoses.append(failure_diagnosis if first_title == title else same_cause_diagnosis)
 
         clear_progress()
         for diagnosis in diagnoses or [Diagnosis(Severity.OK, "")]:

@@ -24,13 +24,13 @@ def verify_invariants(database: Database, *, at_once: bool = False) -> int:
 
 def report_violations(violations: Iterable[Violation], file: TextIO | None = None) -> int:
     """Print each violation with its code and its repair, and return how many there are."""
-    count = 0
+    violation_count = 0
     for violation in violations:
-        count += 1
+        violation_count += 1
         _print_line(f"! [{violation.code}] {violation}.", file)
-    if count:
-        _print_line(f"Violations of invariants: {count}. See docs/invariants.md.", file)
-    return count
+    if violation_count:
+        _print_line(f"Violations of invariants: {violation_count}. See docs/invariants.md.", file)
+    return violation_count
 
 
 def repair_data(database: Database) -> int:

@@ -32,8 +32,8 @@ from suyton.settings import SettingsFault
 from suyton.wording import Language
 from suyton.wording.provisions import format_provision
 
-SHORT_HASH = 12
-EXAMPLES = (10, 15, 17)
+SHORT_HASH_LENGTH = 12
+EXAMPLE_VOTER_COUNTS = (10, 15, 17)
 """Electorate sizes for which a share is also printed as a number of votes."""
 
 P = ParamSpec("P")
@@ -60,17 +60,17 @@ class RulePrinter:
         if provision.key not in {"threshold", "quorum"}:
             return text
         share = Ratio.parse(dict(provision.facts)["value"])
-        return f"{text} ({'; '.join(f'N = {voters}: {share.least_of(voters)}' for voters in EXAMPLES)})"
+        return f"{text} ({'; '.join(f'N = {voters}: {share.least_of(voters)}' for voters in EXAMPLE_VOTER_COUNTS)})"
 
     def _replace_excepted_ground_id_with_name(self, allowance: Stated) -> Stated:
-        facts = dict(allowance.facts)
-        if "except_ground" not in facts:
+        params = dict(allowance.facts)
+        if "except_ground" not in params:
             return allowance
-        path = f"{allowance.path.partition('.allowance.')[0]}.ground.{facts['except_ground']}"
+        path = f"{allowance.path.partition('.allowance.')[0]}.ground.{params['except_ground']}"
         provisions = (provision for pack in self._packs for provision in describe_edition(pack).provisions)
         ground = next(provision for provision in provisions if provision.path == path)
-        facts["except_ground"] = ground.name_vi if self._language == "vi" else ground.name_en
-        return replace(allowance, facts=tuple(facts.items()))
+        params["except_ground"] = ground.name_vi if self._language == "vi" else ground.name_en
+        return replace(allowance, facts=tuple(params.items()))
 
     def format_citation_with_status(self, source: str, confirmed: bool) -> str:
         """Format a citation, and whether it was checked against the legal text."""
@@ -124,18 +124,18 @@ def check_packs(path: Path | None, overlay: str, province_id: str, home: Path) -
             path = None
         packs = _load_packs(overlay, province_id, home, path)
         today = datetime.now(HANOI).date()
-        faults = list(list_rule_faults(packs, today, _read_bloc_ids(province_id, home)))
+        error_lines = list(list_rule_errors(packs, today, _read_bloc_ids(province_id, home)))
 
     warnings = (f"! {warning}" for warning in _list_warnings(packs, today))
-    for line in (*_describe_packs(packs), *warnings, *(f"✗ {fault}" for fault in faults)):
+    for line in (*_describe_packs(packs), *warnings, *(f"✗ {error_line}" for error_line in error_lines)):
         click.echo(line)
-    if faults:
+    if error_lines:
         click.get_current_context().exit(1)
     for name in filter(None, (overlay, province_id)):
         click.echo(f"✓ {name}: its rules are valid, and agree with each other")
 
 
-def list_rule_faults(packs: RulePacks, today: date, bloc_ids: Collection[str] | None = None) -> Iterator[str]:
+def list_rule_errors(packs: RulePacks, today: date, bloc_ids: Collection[str] | None = None) -> Iterator[str]:
     """Yield a line for each of the province's rules that is left out or cannot take effect."""
     for rule, reason in packs.list_rejected_rules(today).items():
         yield f"{rule.key.removesuffix('@')} no longer holds: {reason}"
@@ -151,8 +151,10 @@ def _list_warnings(packs: RulePacks, today: date) -> Iterator[str]:
     award_ids_by_path_and_reason: dict[tuple[str, str], list[str]] = {}
     for pack in packs.list_source_packs():
         if pack.edition_id in current_edition_ids:
-            for award in list_unreached_awards(pack):
-                award_ids_by_path_and_reason.setdefault((award.default_path, award.reason), []).append(award.award_id)
+            for unreached_award in list_unreached_awards(pack):
+                award_ids_by_path_and_reason.setdefault(
+                    (unreached_award.default_path, unreached_award.reason), []
+                ).append(unreached_award.award_id)
 
     language = get_console_language()
     wording = load_wording_with_awards(language, packs.list_source_packs())
@@ -165,10 +167,10 @@ def _list_warnings(packs: RulePacks, today: date) -> Iterator[str]:
         yield wording.format_message(language, f"leniency.{leniency.kind}", **leniency.facts)
 
 
-def _read_bloc_ids(province_id: str, home: Path) -> Collection[str] | None:
+def _read_bloc_ids(province_id: str, data_dir: Path) -> Collection[str] | None:
     if not province_id:
         return None
-    with Database.connect(locate_database(click.get_current_context().obj, home)) as database:
+    with Database.connect(locate_database(click.get_current_context().obj, data_dir)) as database:
         return database.case_queries.list_administered_blocs(province_id)
 
 
@@ -177,7 +179,7 @@ def _describe_packs(packs: RulePacks) -> Iterator[str]:
         unconfirmed_count = sum(not provision.citation.confirmed for provision in pack.provisions.values())
         yield (
             f"✓ {pack.edition_id}: from {pack.valid_from}, "
-            f"sha256 {hash_rule_pack(pack)[:SHORT_HASH]}, {len(pack.awards)} awards, "
+            f"sha256 {hash_rule_pack(pack)[:SHORT_HASH_LENGTH]}, {len(pack.awards)} awards, "
             f"{unconfirmed_count} of {len(pack.provisions)} provisions unconfirmed"
         )
 
@@ -291,13 +293,13 @@ def list_acts(case: str) -> Iterator[str]:
             yield f"      at {', '.join(sorted(transition.at))}{next_stage} [{transition.tag}]"
 
 
-def _load_packs(overlay: str, province_id: str, home: Path, directory: Path | None = None) -> RulePacks:
+def _load_packs(overlay: str, province_id: str, data_dir: Path, directory: Path | None = None) -> RulePacks:
     """Load the packs with the requested overlay file and the province's own rules."""
     packs = RulePacks.load(directory, overlay)
     if not province_id:
         return packs
 
-    with Database.connect(locate_database(click.get_current_context().obj, home)) as database:
+    with Database.connect(locate_database(click.get_current_context().obj, data_dir)) as database:
         province_ids = [province.id for province in database.case_queries.list_provinces()]
         if province_id not in province_ids:
             raise NotInPacksError(

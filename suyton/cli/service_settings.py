@@ -20,36 +20,36 @@ SHARED_SETTINGS = (
 
 
 @contextmanager
-def share_embedded_settings(home: Path, settings: Settings) -> Iterator[None]:
+def share_embedded_settings(data_dir: Path, settings: Settings) -> Iterator[None]:
     """Write the embedded service's settings to its folder while it runs, so that other commands find its ports."""
     values = {to_env_var_name(name): getattr(settings, name) or "" for name in SHARED_SETTINGS}
-    (home / SETTINGS_FILE).write_text(json.dumps(values, default=lambda path: str(path.absolute())), "utf-8")
+    (data_dir / SETTINGS_FILE).write_text(json.dumps(values, default=lambda path: str(path.absolute())), "utf-8")
     try:
         yield
     finally:
-        forget_embedded_settings(home)
+        forget_embedded_settings(data_dir)
 
 
-def forget_embedded_settings(home: Path) -> None:
-    (home / SETTINGS_FILE).unlink(missing_ok=True)
+def forget_embedded_settings(data_dir: Path) -> None:
+    (data_dir / SETTINGS_FILE).unlink(missing_ok=True)
 
 
-def read_running_service_settings(environ: Mapping[str, str], home: Path) -> Settings:
+def read_running_service_settings(environ: Mapping[str, str], data_dir: Path) -> Settings:
     """Read the settings of a service whose Temporal is needed. Raises SettingsFault or CannotStart."""
-    if "SUYTON_DATABASE_URL" in environ or not (home / "suyton.db").exists():
+    if "SUYTON_DATABASE_URL" in environ or not (data_dir / "suyton.db").exists():
         return Settings.read(environ)
-    if embedded_environ := _read_embedded_settings(home):
+    if embedded_environ := _read_embedded_settings(data_dir):
         return Settings.read(embedded_environ)
-    raise CannotStart(cause="not_running", folder=home)
+    raise CannotStart(cause="not_running", folder=data_dir)
 
 
-def read_service_settings(environ: Mapping[str, str], home: Path) -> Settings:
+def read_service_settings(environ: Mapping[str, str], data_dir: Path) -> Settings:
     """Read the settings for a check that needs no Temporal, so that the embedded service may be stopped."""
     if "SUYTON_DATABASE_URL" in environ:
         return Settings.read(environ)
 
-    folder = StateFolder(home)
-    keys_file_in_use = _read_embedded_settings(home).get("SUYTON_PAYLOAD_KEYS_FILE")
+    folder = StateFolder(data_dir)
+    keys_file_in_use = _read_embedded_settings(data_dir).get("SUYTON_PAYLOAD_KEYS_FILE")
     configured_keys_file = keys_file_in_use if keys_file_in_use is not None else environ.get("SUYTON_PAYLOAD_KEYS_FILE")
     default_keys_file = folder.payload_keys_file if folder.payload_keys_file.exists() else None
     return Settings(
@@ -61,17 +61,17 @@ def read_service_settings(environ: Mapping[str, str], home: Path) -> Settings:
     )
 
 
-def find_public_url(environ: Mapping[str, str], home: Path | None = None) -> str:
-    embedded_environ = _read_embedded_settings(home) if home and "SUYTON_DATABASE_URL" not in environ else {}
+def find_public_url(environ: Mapping[str, str], data_dir: Path | None = None) -> str:
+    embedded_environ = _read_embedded_settings(data_dir) if data_dir and "SUYTON_DATABASE_URL" not in environ else {}
     return {**environ, **embedded_environ}.get("SUYTON_PUBLIC_URL") or Settings.public_url
 
 
-def _read_embedded_settings(home: Path) -> dict[str, str]:
+def _read_embedded_settings(data_dir: Path) -> dict[str, str]:
     """Read the embedded service's saved settings; empty if it is stopped, as other programs may now use its ports."""
-    if not (home / SETTINGS_FILE).exists():
+    if not (data_dir / SETTINGS_FILE).exists():
         return {}
     try:
-        StateFolder.create_and_lock(home).release_lock()
+        StateFolder.create_and_lock(data_dir).release_lock()
     except CannotStart:
-        return dict(json.loads((home / SETTINGS_FILE).read_text("utf-8")))
+        return dict(json.loads((data_dir / SETTINGS_FILE).read_text("utf-8")))
     return {}

@@ -23,8 +23,8 @@ class Terminal:
         self._language = language
         self.prints_json = as_json
 
-    def format_message(self, key: str, **facts: object) -> str:
-        return self._wording.format_message(self._language, f"client.{key}", **facts)
+    def format_message(self, key: str, **params: object) -> str:
+        return self._wording.format_message(self._language, f"client.{key}", **params)
 
     def translate_term(self, vocabulary: str, code: str) -> str:
         return self._wording.get_label(self._language, vocabulary, code)
@@ -32,8 +32,8 @@ class Terminal:
     def format_time(self, timestamp: str | None) -> str:
         return self.format_message("time", at=timestamp) if timestamp else ""
 
-    def format_error(self, code: str, facts: Mapping[str, str]) -> str:
-        return self._wording.format_message(self._language, f"error.{code}", **facts)
+    def format_error(self, code: str, params: Mapping[str, str]) -> str:
+        return self._wording.format_message(self._language, f"error.{code}", **params)
 
     def format_signer_and_enterer(self, signature: Mapping[str, Any]) -> str:
         """Format the names of a decision's signer and of whoever entered the signature."""

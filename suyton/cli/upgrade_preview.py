@@ -16,7 +16,7 @@ from suyton.adapters.persistence.maintenance.upgrade_queries import StoredRuleUs
 from suyton.adapters.persistence.schema_revision import get_latest_migration_revision, read_schema_revision
 from suyton.adapters.rules import RulePacks
 from suyton.adapters.rules.archived_rulebooks import check_edition_unchanged
-from suyton.cli.rules import list_rule_faults
+from suyton.cli.rules import list_rule_errors
 from suyton.domain.rules.edition import extract_pack_name
 from suyton.domain.rules.list_rules import CaseRules
 from suyton.domain.rules.rulebook import Rulebook
@@ -46,7 +46,8 @@ def describe_upgrade(engine: Engine, overlay: str, today: date) -> Iterator[str]
         check_edition_unchanged(rulebook, rule_use.editions_in_use)
 
     packs_by_province = {
-        province_id: packs.apply_province_rules(own_rules) for province_id, own_rules in rule_use.own_rules.items()
+        province_id: packs.apply_province_rules(province_rules)
+        for province_id, province_rules in rule_use.own_rules.items()
     }
     sections = {
         "Open nominations": _describe_cases(rule_use, packs, packs_by_province),
@@ -80,14 +81,14 @@ def _describe_cases(
             case_ids_by_group[case.award_id, old_rulebook.pack_id, new_rulebook.pack_id, effect].append(case.id)
 
     unaffected_count = 0
-    for (award_id, old_pack_id, new_pack_id, effect), case_ids in case_ids_by_group.items():
+    for (award_id, old_edition_id, new_edition_id, effect), case_ids in case_ids_by_group.items():
         if not effect.changed:
             unaffected_count += len(case_ids)
             continue
         mark = "!" if effect.splits_sitting or effect.splits_decision else "·"
         yield (
-            f"{mark} {award_id}: {len(case_ids)} keep {old_pack_id}. "
-            f"New ones get {new_pack_id}, which differs in: {', '.join(effect.changed)}."
+            f"{mark} {award_id}: {len(case_ids)} keep {old_edition_id}. "
+            f"New ones get {new_edition_id}, which differs in: {', '.join(effect.changed)}."
         )
         sitting_note = _describe_whether_cases_can_share("sitting", effect.splits_sitting)
         decision_note = _describe_whether_cases_can_share("decision", effect.splits_decision)
@@ -127,9 +128,9 @@ def _copy_and_migrate(url: str) -> Iterator[Database]:
 def _describe_rounds(rule_use: StoredRuleUse) -> Iterator[str]:
     for round_ in rule_use.rounds:
         if rulebook := rule_use.rulebooks.get((round_.pack_id, round_.pack_sha256)):
-            for award_id, places in map_several_leading_places(round_, rulebook).items():
+            for award_id, rank_count in map_several_leading_places(round_, rulebook).items():
                 yield (
-                    f"! {round_.id}: the first {places} places lead the bloc for {award_id}. "
+                    f"! {round_.id}: the first {rank_count} places lead the bloc for {award_id}. "
                     "Before 1.2.0 only the first did, so more nominations can be eligible."
                 )
                 cases = (
@@ -138,10 +139,10 @@ def _describe_rounds(rule_use: StoredRuleUse) -> Iterator[str]:
                 yield from (f"    {case.id}" for case in cases)
 
 
-def _describe_whether_cases_can_share(noun: str, differing_rule: str) -> str:
+def _describe_whether_cases_can_share(case_type: str, differing_rule: str) -> str:
     if differing_rule:
-        return f"They need a {noun} of their own, because the rule `{differing_rule}` differs."
-    return f"Old and new ones can share a {noun}."
+        return f"They need a {case_type} of their own, because the rule `{differing_rule}` differs."
+    return f"Old and new ones can share a {case_type}."
 
 
 def _find_same_pack(packs: RulePacks, edition_id: str) -> Rulebook | None:
@@ -159,17 +160,17 @@ def _describe_facts(
     rule_use: StoredRuleUse, packs: RulePacks, packs_by_province: Mapping[str, RulePacks]
 ) -> Iterator[str]:
     """Yield a line for each attestation on record that the current rules no longer count, or count under a new name."""
-    old_names = map_counted_attestations(rule_use.rulebooks.values())
+    old_names_by_alias = map_counted_attestations(rule_use.rulebooks.values())
     current_rulebooks = list(packs.packs())
     for province_packs in packs_by_province.values():
         current_rulebooks += province_packs.packs()
-    current_names = map_counted_attestations(current_rulebooks)
+    current_names_by_alias = map_counted_attestations(current_rulebooks)
 
-    for name, count in sorted(rule_use.attestations.items()):
-        if name in old_names and name not in current_names:
-            yield f"! {name}: {count} on record, which no rule for new cases asks for."
-        elif current_names.get(name, name) != name:
-            yield f"· {name}: {count} on record, which count as `{current_names[name]}` for new cases."
+    for attestation_name, count in sorted(rule_use.attestations.items()):
+        if attestation_name in old_names_by_alias and attestation_name not in current_names_by_alias:
+            yield f"! {attestation_name}: {count} on record, which no rule for new cases asks for."
+        elif current_names_by_alias.get(attestation_name, attestation_name) != attestation_name:
+            yield f"· {attestation_name}: {count} on record, which count as `{current_names_by_alias[attestation_name]}` for new cases."
 
 
 def _describe_own_rules(packs: RulePacks, packs_by_province: Mapping[str, RulePacks], today: date) -> Iterator[str]:
@@ -180,8 +181,8 @@ def _describe_own_rules(packs: RulePacks, packs_by_province: Mapping[str, RulePa
     for old_path, new_path in dict.fromkeys(renames):
         yield f"· {old_path} in the overlay is now called {new_path}, and overrides it."
 
-    faults: list[str] = []
+    error_lines: list[str] = []
     for rule_packs in (packs, *packs_by_province.values()):
-        faults += list_rule_faults(rule_packs, today)
-    for fault in dict.fromkeys(faults):
-        yield f"! {fault}"
+        error_lines += list_rule_errors(rule_packs, today)
+    for error_line in dict.fromkeys(error_lines):
+        yield f"! {error_line}"

@@ -13,9 +13,12 @@ from suyton.cli.base import VAR_HELP, CommandGroup, var_option
     cls=CommandGroup,
     invoke_without_command=True,
     lazy_commands={
-        "case": ("verify_case:verify_case", "Verify an exported case file, and print its history."),
-        "count": ("verify_count:verify_ballot_count_file", "Recount a published ballot from its file alone."),
-        "paper": ("verify_paper:verify_paper", "Check that an issued PDF is in a transparency log."),
+        "case": ("verification.case_file:verify_case", "Verify an exported case file, and print its history."),
+        "count": (
+            "verification.ballot_count:verify_ballot_count_file",
+            "Recount a published ballot from its file alone.",
+        ),
+        "paper": ("verification.paper:verify_paper", "Check that an issued PDF is in a transparency log."),
     },
 )
 @var_option
@@ -32,7 +35,7 @@ def verify_stored_data(ctx: click.Context, home: Path, checkpoint_files: Sequenc
         if checkpoint_files or hash_file:
             raise click.UsageError("--checkpoint and --sum-file apply only to `suyton verify` without a subcommand.")
         return 0
-    from suyton.cli.production import verify_service_data
+    from suyton.cli.verification.audit_log import verify_service_data
 
     return verify_service_data(ctx.obj, home, hash_file, checkpoint_files)
 
@@ -43,8 +46,8 @@ def verify_stored_data(ctx: click.Context, home: Path, checkpoint_files: Sequenc
 @click.pass_context
 def verify_invariants_only(ctx: click.Context, home: Path | None, at_once: bool) -> int:
     """Check only that the cases agree with each other."""
+    from suyton.cli.database_access import check_database
     from suyton.cli.invariants import verify_invariants
-    from suyton.cli.production import check_database
 
     home = home or (ctx.parent or ctx).params["home"]  # --var may precede the subcommand
     return check_database(ctx.obj, home, partial(verify_invariants, at_once=at_once))

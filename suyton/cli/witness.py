@@ -86,5 +86,5 @@ def create_witness_app(state: WitnessState) -> Starlette:
     )
 
 
-def _make_response(answer: WitnessResponse) -> Response:
-    return Response(answer.body, answer.status, media_type=answer.kind)
+def _make_response(witness_response: WitnessResponse) -> Response:
+    return Response(witness_response.body, witness_response.status, media_type=witness_response.kind)

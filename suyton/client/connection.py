@@ -92,18 +92,18 @@ class ServiceConnection:
                 self._has_reached |= not isinstance(error, httpx.ConnectError | httpx.ConnectTimeout)
                 if not (self._has_reached and is_repeatable) or time.monotonic() >= give_up_at:
                     raise NoAnswer(self.address, error, idempotency_key) from error
-                pause = PAUSE_SECONDS
+                pause_seconds = PAUSE_SECONDS
             else:
                 self._has_reached = True
                 status = response.status_code
                 may_retry = status == httpx.codes.SERVICE_UNAVAILABLE or (is_repeatable and status in PROXY_FAILURES)
                 if not may_retry or time.monotonic() >= give_up_at:
                     return response
-                pause = _parse_retry_after(response.headers.get("retry-after", ""))
+                pause_seconds = _parse_retry_after(response.headers.get("retry-after", ""))
 
             now = time.monotonic()
             give_up_at = min(give_up_at, now + PATIENCE_SECONDS)
-            time.sleep(max(0, min(pause, give_up_at - now)))
+            time.sleep(max(0, min(pause_seconds, give_up_at - now)))
 
 
 def _parse_retry_after(header: str) -> float:

@@ -115,17 +115,17 @@ def _build_operation_function(
         arguments = signature.bind(*args, **kwargs).arguments
         url_path = path.format_map({name: quote(_extract_case_id(arguments.pop(name)), "") for name in path_names})
         query = {name: _to_json_value(client, arguments.pop(name)) for name in query_names if name in arguments}
-        content: Json = {"params": {name: value for name, value in query.items() if value is not None}}
+        request_options: Json = {"params": {name: value for name, value in query.items() if value is not None}}
         if takes_key:
-            content["headers"] = {KEY: arguments.pop("key", None) or client.make_key(url_path)}
+            request_options["headers"] = {KEY: arguments.pop("key", None) or client.make_key(url_path)}
 
         # The remaining arguments are the fields of the body.
         if media_type == FORM:
             file: Path = arguments.pop("file")
-            content |= {"files": {"file": (file.name, file.read_bytes())}, "data": arguments}
+            request_options |= {"files": {"file": (file.name, file.read_bytes())}, "data": arguments}
         elif media_type:
-            content["json"] = {name: _to_json_value(client, value) for name, value in arguments.items()}
-        return _send_and_paginate(client, method, url_path.removeprefix(API), content)
+            request_options["json"] = {name: _to_json_value(client, value) for name, value in arguments.items()}
+        return _send_and_paginate(client, method, url_path.removeprefix(API), request_options)
 
     call_operation.__name__ = spec["operationId"].partition("-")[2]
     call_operation.__doc__ = f"{spec['summary']}. {spec.get('description', '')}"
@@ -158,8 +158,8 @@ def _find_request_body_schema(spec: Json, schemas: Mapping[str, Json]) -> tuple[
     return "", {}
 
 
-def _send_and_paginate(connection: ServiceConnection, method: str, path: str, content: Json) -> Any:
-    response = connection.send(method, path, **content)
+def _send_and_paginate(connection: ServiceConnection, method: str, path: str, request_options: Json) -> Any:
+    response = connection.send(method, path, **request_options)
     if not (isinstance(response, dict) and "next_cursor" in response):
         return response
 
@@ -167,7 +167,7 @@ def _send_and_paginate(connection: ServiceConnection, method: str, path: str, co
         page = response
         yield from page["items"]
         while cursor := page["next_cursor"]:
-            page = connection.send(method, path, params=content["params"] | {"cursor": cursor})
+            page = connection.send(method, path, params=request_options["params"] | {"cursor": cursor})
             yield from page["items"]
 
     return iterate_all_pages()

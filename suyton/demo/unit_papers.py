@@ -63,7 +63,7 @@ def render_unit_paper(province: ProvinceFile, unit: Unit, paper: UnitPaper) -> b
     placeholders = {"unit": issuing_body.name, "honoured": paper.honoured, "year": paper.year, "deed": paper.deed}
     content = {
         "title": f"{paper.title} năm {paper.year}: {unit.name}",
-        "letterhead": office.build_letterhead(issuing_body, SYMBOLS.get(paper.kind, "BC"), on=dated_on),
+        "letterhead": office.build_letterhead(issuing_body, SYMBOLS.get(paper.kind, "BC"), day=dated_on),
         "heading": {"kind": paper.title.upper(), "subject": f"Đề nghị khen thưởng năm {paper.year}"},
         "parts": [
             {"title": title, "text": text.format_map(placeholders)}

@@ -22,9 +22,9 @@ def format_award_name(award: AwardRule, recipients: Honoured = ()) -> str:
     kinds of places keeps only the recipients' kinds: ``Xã, phường, đặc khu tiêu biểu`` becomes ``Xã
     tiêu biểu`` for a commune.
     """
-    orders = {recipient.particulars.state_order for recipient in recipients}
-    if len(orders) == 1 and (order := orders.pop()):
-        return order
+    state_orders = {recipient.particulars.state_order for recipient in recipients}
+    if len(state_orders) == 1 and (state_order := state_orders.pop()):
+        return state_order
 
     title_match = _PLACE_TITLE_PATTERN.fullmatch(award.name_vi)
     if title_match is None:

@@ -14,31 +14,34 @@ def build_case_history_paper(
     summary: Iterable[tuple[str, str]],
     entries: Sequence[tuple[int, str, Entry]],
     office: IssuingOffice,
-    term: Callable[[str, str], str],
+    get_label: Callable[[str, str], str],
 ) -> Content:
-    """Build a case's history paper, dated by its last audit entry so that an unchanged case gives the same paper."""
+    """Build a case's history paper, dated by its last audit entry so that an unchanged case gives the same paper.
+
+    Each of ``entries`` is a position in the audit log, the author's name and the entry.
+    """
     _, _, last_entry = entries[-1]
     last_at = last_entry.at.astimezone(HANOI)
     return {
         "title": title,
-        "summary": [list(line) for line in summary],
-        "letterhead": office.build_letterhead(office.standing, "", on=last_at.date()),
+        "summary": [list(label_and_value) for label_and_value in summary],
+        "letterhead": office.build_letterhead(office.standing_body, "", day=last_at.date()),
         "as_of": f"{last_at:%H:%M %d/%m/%Y}",
         "lines": [
             {
                 "place": str(position),
                 "at": f"{entry.at.astimezone(HANOI):%H:%M %d/%m/%Y}",
                 "who": author,
-                "what": term("tag", entry.tag),
-                "reason": "; ".join(filter(None, (entry.reason, *_describe_changed_words(entry, term)))),
+                "what": get_label("tag", entry.tag),
+                "reason": "; ".join(filter(None, (entry.reason, *_describe_changed_words(entry, get_label)))),
             }
             for position, author, entry in entries
         ],
     }
 
 
-def _describe_changed_words(entry: Entry, term: Callable[[str, str], str]) -> Iterator[str]:
+def _describe_changed_words(entry: Entry, get_label: Callable[[str, str], str]) -> Iterator[str]:
     if "old_line" in entry.facts:  # a corrected typing slip
         yield f"“{entry.facts['old_line']}” sửa thành “{entry.facts['new_line']}”"
     for rewording in list_rewordings(entry):
-        yield f"{term('field', rewording.field)}: “{rewording.old_text}” sửa thành “{rewording.new_text}”"
+        yield f"{get_label('field', rewording.field)}: “{rewording.old_text}” sửa thành “{rewording.new_text}”"

@@ -24,7 +24,7 @@ from suyton.papers.phrases import (
 
 
 def build_certificate_pages(
-    decision: Decision, office: IssuingOffice, rulebook: Rulebook, on: date, *, verification_url: str = ""
+    decision: Decision, office: IssuingOffice, rulebook: Rulebook, decided_on: date, *, verification_url: str = ""
 ) -> Content:
     award = rulebook.award(decision.award_id)
     return {
@@ -32,8 +32,8 @@ def build_certificate_pages(
         "authority": office.authority,
         "province": office.province,
         "award": build_award_fields(award, decision.current_recipients),
-        "decision": {"number": decision.number, "dated": format_official_date(on)},
-        "dated": office.format_place_and_date(on),
+        "decision": {"number": decision.number, "dated": format_official_date(decided_on)},
+        "dated": office.format_place_and_date(decided_on),
         "posts": list_signer_title_lines(decision, office),
         "signer": decision.signer_name,
         "recipients": [
@@ -46,7 +46,7 @@ def build_certificate_pages(
             }
             for position, recipient in enumerate(decision.current_recipients, 1)
         ],
-        "spots": {name: asdict(spot) for name, spot in office.overprint.items()},
+        "spots": {name: asdict(print_position) for name, print_position in office.overprint.items()},
         "stock": asdict(office.get_certificate_stock(decision.award_id)),
         **build_verification_link_fields(verification_url),
     }
@@ -54,13 +54,17 @@ def build_certificate_pages(
 
 def _build_name_fields(recipient: Recipient, office: IssuingOffice) -> dict[str, str]:
     """Build the name, without the suffix that distinguishes namesakes, and the line below it."""
-    line = recipient.line
-    name = strip_namesake_suffix(line.name) if recipient.subject_kind is SubjectKind.INDIVIDUAL else line.name
+    recipient_line = recipient.line
+    name = (
+        strip_namesake_suffix(recipient_line.name)
+        if recipient.subject_kind is SubjectKind.INDIVIDUAL
+        else recipient_line.name
+    )
     if recipient.printed_line is None:  # an older decision's certificates stay as they were
-        return {"name": name, "below_name": line.details or office.province}
+        return {"name": name, "below_name": recipient_line.details or office.province}
     is_unit_itself = not recipient.name
-    if not is_unit_itself or recipient.particulars.printed_details or line.mentions(office.place):
-        return {"name": name, "below_name": line.details}
+    if not is_unit_itself or recipient.particulars.printed_details or recipient_line.mentions(office.place):
+        return {"name": name, "below_name": recipient_line.details}
 
     # A unit is followed by its province, which completes a name such as “Thanh tra tỉnh”.
     province_kind = office.province.removesuffix(f" {office.place}")

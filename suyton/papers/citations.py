@@ -107,21 +107,21 @@ _MOVEMENT = re.compile(r"(phong trào|đợt|cuộc vận động)\b", re.IGNORE
 def format_merit_citation(
     nomination: Nomination,
     accepted_ground_id: str = "",
-    unknown: Collection[str] = (),
+    unproven_fact_codes: Collection[str] = (),
     *,
     bloc_name: str = "",
     rulebook: Rulebook | None = None,
 ) -> str:
     """Format the citation, such as ``Đã hoàn thành tốt nhiệm vụ năm 2023``.
 
-    ``accepted_ground_id`` comes from the appraisal, and is used if the nomination names no standard. ``unknown``
+    ``accepted_ground_id`` comes from the appraisal, and is used if the nomination names no standard. ``unproven_fact_codes``
     has the codes of the facts that the appraisal could not prove; a citation that would state one of them is
     replaced by a general citation. ``rulebook`` says how many years the award requires; without it, one is cited.
     """
     if nomination.merit:
         return nomination.merit
 
-    template = _choose_template(nomination, nomination.ground_id or accepted_ground_id, unknown)
+    template = _choose_template(nomination, nomination.ground_id or accepted_ground_id, unproven_fact_codes)
     year = format_award_year(nomination)
     citation = template.format(
         year=year,
@@ -131,11 +131,13 @@ def format_merit_citation(
         required_years=_format_period(nomination, years=_count_required_years(nomination, rulebook)),
     )
 
-    name = _get_achievement_name(nomination)
-    if name and template in _BEFORE_MOVEMENT:
-        return _fit_citation_or_use_short_name(f"{_BEFORE_MOVEMENT[template]} {_format_movement_name(name)}", name)
-    if name and (template == _SUDDEN or nomination.kind is not CommendationKind.MERIT):
-        return _fit_citation_or_use_short_name(f"{citation}: {name}", name)
+    achievement_name = _get_achievement_name(nomination)
+    if achievement_name and template in _BEFORE_MOVEMENT:
+        return _fit_citation_or_use_short_name(
+            f"{_BEFORE_MOVEMENT[template]} {_format_movement_name(achievement_name)}", achievement_name
+        )
+    if achievement_name and (template == _SUDDEN or nomination.kind is not CommendationKind.MERIT):
+        return _fit_citation_or_use_short_name(f"{citation}: {achievement_name}", achievement_name)
     if bloc_name and template == _IN_MOVEMENTS:
         return f"{citation} của {_format_bloc_name(bloc_name)}"
 
@@ -145,38 +147,40 @@ def format_merit_citation(
 
 
 def format_appraised_citation(
-    nomination: Nomination, passed: Entry | None, rulebook: Rulebook | None, *, bloc_name: str = ""
+    nomination: Nomination, appraisal_entry: Entry | None, rulebook: Rulebook | None, *, bloc_name: str = ""
 ) -> str:
     """Format the citation, using the standard and unproven facts in the audit entry of the passed appraisal."""
-    doubtful_pass = find_pass_with_unproven_conditions(passed)
-    unknown_facts = doubtful_pass.needed_facts if doubtful_pass else ()
-    ground_id = passed.facts.get("verdict_ground", "") if passed else ""
-    return format_merit_citation(nomination, ground_id, unknown_facts, bloc_name=bloc_name, rulebook=rulebook)
+    doubtful_pass = find_pass_with_unproven_conditions(appraisal_entry)
+    unproven_fact_codes = doubtful_pass.needed_facts if doubtful_pass else ()
+    ground_id = appraisal_entry.facts.get("verdict_ground", "") if appraisal_entry else ""
+    return format_merit_citation(nomination, ground_id, unproven_fact_codes, bloc_name=bloc_name, rulebook=rulebook)
 
 
 def format_expected_citation(
     nomination: Nomination, verdict: Verdict, rulebook: Rulebook, *, bloc_name: str = ""
 ) -> str:
     """Format the citation that an appraisal with this verdict would give."""
-    unknown_facts: list[str] = []
+    unproven_fact_codes: list[str] = []
     for finding in list_decisive_findings(verdict, Answer.CANNOT_TELL):
-        unknown_facts.extend(finding.would_change)
-    return format_merit_citation(nomination, verdict.ground_id, unknown_facts, bloc_name=bloc_name, rulebook=rulebook)
+        unproven_fact_codes.extend(finding.would_change)
+    return format_merit_citation(
+        nomination, verdict.ground_id, unproven_fact_codes, bloc_name=bloc_name, rulebook=rulebook
+    )
 
 
 def format_occasion(*nominations: Nomination) -> str:
     """Format the words that follow an award's name: the movement that these nominations share, or else their year."""
-    year = f"năm {format_shared_award_year(nominations)}"
+    year_text = f"năm {format_shared_award_year(nominations)}"
     kinds = {nomination.kind for nomination in nominations}
-    name, *other_names = {_get_achievement_name(nomination) for nomination in nominations}
-    if kinds == {CommendationKind.MOVEMENT} and name and not other_names:
-        return f"trong {_format_movement_name(name)}"
+    achievement_name, *other_names = {_get_achievement_name(nomination) for nomination in nominations}
+    if kinds == {CommendationKind.MOVEMENT} and achievement_name and not other_names:
+        return f"trong {_format_movement_name(achievement_name)}"
     if kinds == {CommendationKind.SUDDEN}:
-        return f"về thành tích đột xuất {year}"
-    return year
+        return f"về thành tích đột xuất {year_text}"
+    return year_text
 
 
-def _choose_template(nomination: Nomination, ground_id: str, unknown_facts: Collection[str]) -> str:
+def _choose_template(nomination: Nomination, ground_id: str, unproven_fact_codes: Collection[str]) -> str:
     """Choose the citation for the ground, or a plainer one if that does not suit the nominee or is unproven."""
     template = _find_citation_for_ground(ground_id) or _get_default_citation(nomination)
     general_template = _BY_KIND[nomination.kind]
@@ -200,9 +204,9 @@ def _choose_template(nomination: Nomination, ground_id: str, unknown_facts: Coll
     if is_pupil and template in {_ACHIEVED, _BY_KIND[CommendationKind.MERIT]}:
         return _STUDIED
 
-    for ground, stated_facts in _FACTS_STATED_BY_GROUND.items():
-        is_unproven = any(code.startswith(stated_facts) for code in unknown_facts)
-        if is_unproven and _find_citation_for_ground(ground) == template:
+    for ground_suffix, stated_code_prefixes in _FACTS_STATED_BY_GROUND.items():
+        is_unproven = any(code.startswith(stated_code_prefixes) for code in unproven_fact_codes)
+        if is_unproven and _find_citation_for_ground(ground_suffix) == template:
             return _IN_FIVE_YEARS if "{five_years}" in template else general_template
     return template
 

@@ -54,11 +54,13 @@ def format_grant_title(award: AwardRule, occasion: str, recipients: Honoured = (
 
 
 def format_correction_title(
-    issued: Decision, names: Mapping[str, str], corrections: Mapping[str, CorrectedDetails]
+    issued_decision: Decision,
+    new_names_by_case_id: Mapping[str, str],
+    corrections_by_case_id: Mapping[str, CorrectedDetails],
 ) -> str:
     """Format a correction's title, which names the one corrected detail, or else says “thông tin” (details)."""
-    corrected_labels = {"tên"} if names else set()
-    for correction in corrections.values():
+    corrected_labels = {"tên"} if new_names_by_case_id else set()
+    for correction in corrections_by_case_id.values():
         changes_by_label = {
             "chức vụ": correction.changes_post,
             "nơi công tác": correction.changes_workplace,
@@ -67,24 +69,24 @@ def format_correction_title(
         }
         corrected_labels |= {label for label, change in changes_by_label.items() if change}
 
-    subject = corrected_labels.pop() if len(corrected_labels) == 1 else "thông tin"
-    return f"Sửa đổi {subject} trong {_format_decision_citation(issued)}"
+    corrected_label = corrected_labels.pop() if len(corrected_labels) == 1 else "thông tin"
+    return f"Sửa đổi {corrected_label} trong {_format_decision_citation(issued_decision)}"
 
 
-def format_cancellation_title(issued: Decision, award: AwardRule) -> str:
-    grant_text = f"{format_granting_verb(issued.current_recipients) or 'tặng'} {format_award_in_sentence(award, issued.current_recipients)}"
-    return f"Hủy bỏ việc {grant_text} tại {_format_decision_citation(issued)}"
+def format_cancellation_title(issued_decision: Decision, award: AwardRule) -> str:
+    grant_text = f"{format_granting_verb(issued_decision.current_recipients) or 'tặng'} {format_award_in_sentence(award, issued_decision.current_recipients)}"
+    return f"Hủy bỏ việc {grant_text} tại {_format_decision_citation(issued_decision)}"
 
 
-def _format_decision_citation(issued: Decision) -> str:
-    return f"Quyết định số {issued.number} {format_official_date(get_decision_date(issued))}"
+def _format_decision_citation(issued_decision: Decision) -> str:
+    return f"Quyết định số {issued_decision.number} {format_official_date(get_decision_date(issued_decision))}"
 
 
 def build_decision_content(
     decision: Decision,
     office: IssuingOffice,
     rulebook: Rulebook,
-    on: date,
+    dated_on: date,
     *,
     lookup_url: str = "",
     refers_on: date | None = None,
@@ -93,7 +95,7 @@ def build_decision_content(
 
     ``refers_on`` is the date of the decision that this one corrects or cancels.
     """
-    content = _build_header_and_closing_fields(decision, office, on)
+    content = _build_header_and_closing_fields(decision, office, dated_on)
     content |= _build_award_and_recipients(decision, office, rulebook)
     content["refers_to"] = {
         "number": decision.refers_to_number,
@@ -111,12 +113,12 @@ def _format_province_after_nominees(recipients: Sequence[Recipient], office: Iss
     if len(recipients) != 1:
         return f" thuộc {office.province}"
 
-    line = str(recipients[0].line)
-    if any(match["name"][0].isupper() for match in _PROVINCE_PATTERN.finditer(line)):
+    recipient_text = str(recipients[0].line)
+    if any(match["name"][0].isupper() for match in _PROVINCE_PATTERN.finditer(recipient_text)):
         return ""
 
     province_kind = office.province.removesuffix(f" {office.place}")
-    if line.endswith(f" {province_kind}") and not recipients[0].name_at_achievement:  # “Thanh tra tỉnh”
+    if recipient_text.endswith(f" {province_kind}") and not recipients[0].name_at_achievement:  # “Thanh tra tỉnh”
         return f" {office.place}"
     return f", {office.province}"
 
@@ -128,15 +130,15 @@ def _build_verification_footer(decision: Decision, verification_url: str) -> Con
     return build_verification_link_fields(verification_url, url) | {"print_version": decision.print_version}
 
 
-def _build_header_and_closing_fields(decision: Decision, office: IssuingOffice, on: date) -> Content:
+def _build_header_and_closing_fields(decision: Decision, office: IssuingOffice, dated_on: date) -> Content:
     letterhead = office.build_letterhead(office.committee, "", symbol=decision.symbol, open=True)
     return {
         "title": decision.title,
         "letterhead": letterhead,
         "authority": office.authority,
         "committee": office.committee.name,
-        "bases": office.list_legal_basis_texts(on),
-        "proposal": {"by": office.standing.full_head_title, "paper": decision.proposal},
+        "bases": office.list_legal_basis_texts(dated_on),
+        "proposal": {"by": office.standing_body.full_head_title, "paper": decision.proposal},
         "effective": format_official_date(decision.effective_on) if decision.effective_on else "",
         "carried_out_by": list(office.carried_out_by),
         "copies_to": list(decision.copies_to or list_usual_copy_recipients(decision.kind, office)),
@@ -148,7 +150,7 @@ def list_usual_copy_recipients(kind: DecisionKind, office: IssuingOffice) -> tup
     """List the default recipients of copies. A submission to a higher level is not public, so it has fewer."""
     if kind is not DecisionKind.FORWARD:
         return office.copies_to
-    return (office.standing.name, *(addressee for addressee in office.copies_to if addressee.startswith("Lưu")))
+    return (office.standing_body.name, *(addressee for addressee in office.copies_to if addressee.startswith("Lưu")))
 
 
 def put_filing_note_last(copies_to: Sequence[str]) -> tuple[str, ...]:

@@ -31,12 +31,12 @@ def _list_template_fields_of_value(path: str, value: object) -> Iterator[DraftFi
         yield DraftField(path, "", _format_example_value(value), "{{ " + path + " }}")
 
 
-def _list_loop_fields(path: str, members: list[object]) -> Iterator[DraftField]:
-    first = members[0] if members else ""
-    if not isinstance(first, Mapping):
-        yield DraftField(path, path, _format_example_value(first), _format_jinja_loop(path, "one"))
+def _list_loop_fields(path: str, items: list[object]) -> Iterator[DraftField]:
+    first_item = items[0] if items else ""
+    if not isinstance(first_item, Mapping):
+        yield DraftField(path, path, _format_example_value(first_item), _format_jinja_loop(path, "one"))
         return
-    for name, value in first.items():
+    for name, value in first_item.items():
         example = " / ".join(map(str, value)) if isinstance(value, list) else _format_example_value(value)
         expression = f"one.{name} | join(' ')" if isinstance(value, list) else f"one.{name}"
         yield DraftField(f"{path}.{name}", path, example, _format_jinja_loop(path, expression))

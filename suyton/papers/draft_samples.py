@@ -18,7 +18,7 @@ from suyton.papers.decision import build_decision_content
 from suyton.papers.flag_order import build_flag_order_sheet
 from suyton.papers.issuing_office import IssuingOffice
 from suyton.papers.money_table import build_prize_money_table
-from suyton.papers.phrases import Content, TermLookup
+from suyton.papers.phrases import Content, LabelLookup
 from suyton.papers.submission_letter import build_submission_letter
 
 SAMPLE_TIME = datetime(2024, 1, 5, 1, 30, tzinfo=UTC)
@@ -36,28 +36,28 @@ KINDS_WITH_SAMPLES = (
 
 
 def build_sample_content(
-    kind: DocumentKind, office: IssuingOffice, rulebook: Rulebook, on: date, terms: TermLookup
+    kind: DocumentKind, office: IssuingOffice, rulebook: Rulebook, day: date, get_label: LabelLookup
 ) -> Content:
     decision = build_sample_decision(rulebook)
     match kind:
         case DocumentKind.SUBMISSION_LETTER:
-            at = datetime.combine(on, time(12), HANOI)
-            nomination = replace(build_sample_nomination(rulebook), proposed_at=at)
-            return build_submission_letter(nomination, SAMPLE_UNIT, _pick_sample_award(rulebook), office, terms)
+            noon = datetime.combine(day, time(12), HANOI)
+            nomination = replace(build_sample_nomination(rulebook), proposed_at=noon)
+            return build_submission_letter(nomination, SAMPLE_UNIT, _pick_sample_award(rulebook), office, get_label)
         case DocumentKind.DECISION:
-            return build_decision_content(decision, office, rulebook, on)[1]
+            return build_decision_content(decision, office, rulebook, day)[1]
         case DocumentKind.MONEY_TABLE:
-            return build_prize_money_table(decision, office, rulebook, on, on)
+            return build_prize_money_table(decision, office, rulebook, day, day)
         case DocumentKind.FLAG_ORDER_SHEET:
-            return build_flag_order_sheet(decision, office, rulebook, on)
-    return build_certificate_pages(decision, office, rulebook, on)
+            return build_flag_order_sheet(decision, office, rulebook, day)
+    return build_certificate_pages(decision, office, rulebook, day)
 
 
-def build_alignment_test_page(office: IssuingOffice, rulebook: Rulebook, award_id: str, on: date) -> Content:
+def build_alignment_test_page(office: IssuingOffice, rulebook: Rulebook, award_id: str, day: date) -> Content:
     """Build a sample certificate with rulers, to align the printer with preprinted stock."""
     decision = build_sample_decision(rulebook)
     decision = replace(decision, award_id=award_id, recipients=decision.recipients[:1])
-    return {**build_certificate_pages(decision, office, rulebook, on), "ruled": True}
+    return {**build_certificate_pages(decision, office, rulebook, day), "ruled": True}
 
 
 def _pick_sample_award(rulebook: Rulebook) -> AwardRule:

@@ -111,11 +111,11 @@ class LegalBasis:
     confirmed: bool = False
     """Whether title and dates were checked. An office is responsible for the bases it adds."""
 
-    def is_in_force(self, on: date) -> bool:
-        return self.valid_from <= on and self.is_unexpired_on(on)
+    def is_in_force(self, day: date) -> bool:
+        return self.valid_from <= day and self.is_unexpired_on(day)
 
-    def is_unexpired_on(self, on: date) -> bool:
-        return self.valid_to is None or on < self.valid_to
+    def is_unexpired_on(self, day: date) -> bool:
+        return self.valid_to is None or day < self.valid_to
 
 
 @dataclass(frozen=True)
@@ -149,14 +149,14 @@ class IssuingOffice:
     place: str
     """The place of issue, printed before the date."""
     committee: IssuingBody
-    standing: IssuingBody
+    standing_body: IssuingBody
     council: IssuingBody
     authority: str
     """The deciding authority, printed above the legal bases. Awards are the Chairman's own power.
     """
     chairman: str
     vice_chairman: str
-    bases: tuple[LegalBasis, ...]
+    legal_bases: tuple[LegalBasis, ...]
     carried_out_by: tuple[str, ...]
     """Who has to carry out a decision, besides those it names."""
     copies_to: tuple[str, ...]
@@ -177,28 +177,28 @@ class IssuingOffice:
             return self.stock
         return replace(self.stock, shift_right=float(shift.right), shift_down=float(shift.down))
 
-    def list_legal_bases_in_force(self, on: date) -> list[LegalBasis]:
-        return [basis for basis in self.bases if basis.is_in_force(on)]
+    def list_legal_bases_in_force(self, day: date) -> list[LegalBasis]:
+        return [basis for basis in self.legal_bases if basis.is_in_force(day)]
 
-    def list_legal_basis_texts(self, on: date) -> list[str]:
-        return [basis.text for basis in self.list_legal_bases_in_force(on)]
+    def list_legal_basis_texts(self, day: date) -> list[str]:
+        return [basis.text for basis in self.list_legal_bases_in_force(day)]
 
-    def format_place_and_date(self, on: date) -> str:
-        return f"{self.place}, {format_official_date(on)}"
+    def format_place_and_date(self, day: date) -> str:
+        return f"{self.place}, {format_official_date(day)}"
 
-    def check_symbols_and_legal_bases(self, on: date) -> None:
+    def check_symbols_and_legal_bases(self, day: date) -> None:
         """Raise SymbolFaulty, PeriodReversed or, if no legal basis is in force, BasesMissing."""
-        bodies = {"committee": self.committee, "standing": self.standing, "council": self.council}
+        bodies = {"committee": self.committee, "standing": self.standing_body, "council": self.council}
         for name, body in bodies.items():
             if not SYMBOL_PATTERN.fullmatch(body.symbol) or not body.symbol.isupper():
                 error = SymbolFaulty(symbol=body.symbol)
                 error.concerns = (f"{name}_symbol",)
                 raise error
 
-        for basis in self.bases:
+        for basis in self.legal_bases:
             if basis.valid_to and basis.valid_to <= basis.valid_from:
                 raise PeriodReversed(first=f"{basis.valid_from}", last=f"{basis.valid_to}")
-        if not self.list_legal_bases_in_force(on):
+        if not self.list_legal_bases_in_force(day):
             raise BasesMissing()
 
     @property
@@ -213,62 +213,68 @@ class IssuingOffice:
             committee_name=self.committee.name,
             committee_lines=self.committee.lines,
             committee_symbol=self.committee.symbol,
-            standing_name=self.standing.name,
-            standing_lines=self.standing.lines,
-            standing_parent=self.standing.parent,
-            standing_symbol=self.standing.symbol,
-            standing_head=self.standing.head,
-            standing_head_name=self.standing.head_name,
-            standing_address=self.standing.address,
-            standing_division=self.standing.division,
+            standing_name=self.standing_body.name,
+            standing_lines=self.standing_body.lines,
+            standing_parent=self.standing_body.parent,
+            standing_symbol=self.standing_body.symbol,
+            standing_head=self.standing_body.head,
+            standing_head_name=self.standing_body.head_name,
+            standing_address=self.standing_body.address,
+            standing_division=self.standing_body.division,
             council_lines=self.council.lines,
             council_symbol=self.council.symbol,
             carried_out_by=self.carried_out_by,
             copies_to=self.copies_to,
         )
 
-    def apply_province_overrides(self, own: OwnOffice) -> "IssuingOffice":
+    def apply_province_overrides(self, overrides: OwnOffice) -> "IssuingOffice":
         """Return a copy with the province's settings, renaming the standing body in texts that mention it."""
-        old_standing_body = self.standing
+        old_standing_body = self.standing_body
         standing_body = _apply_nonempty_overrides(
-            old_standing_body.copy_with_name(own.standing_name) if own.standing_name else old_standing_body,
-            lines=own.standing_lines,
-            parent=own.standing_parent,
-            symbol=own.standing_symbol,
-            head=own.standing_head,
-            head_name=own.standing_head_name,
-            division=own.standing_division,
+            old_standing_body.copy_with_name(overrides.standing_name) if overrides.standing_name else old_standing_body,
+            lines=overrides.standing_lines,
+            parent=overrides.standing_parent,
+            symbol=overrides.standing_symbol,
+            head=overrides.standing_head,
+            head_name=overrides.standing_head_name,
+            division=overrides.standing_division,
         )
-        new_names = {
+        new_names_by_old_name = {
             f"{old_standing_body.head} {old_standing_body.name}": f"{standing_body.head} {standing_body.name}",
             old_standing_body.name: standing_body.name,
         }
-        (address,) = _replace_body_names((old_standing_body.address,), new_names)
+        (address,) = _replace_body_names((old_standing_body.address,), new_names_by_old_name)
 
         committee = _apply_nonempty_overrides(
-            self.committee, name=own.committee_name, lines=own.committee_lines, symbol=own.committee_symbol
+            self.committee,
+            name=overrides.committee_name,
+            lines=overrides.committee_lines,
+            symbol=overrides.committee_symbol,
         )
-        bases = [basis for basis in self.bases if basis.text not in own.left_out]
-        bases += map(_normalize_own_legal_basis, own.bases)
+        legal_bases = [basis for basis in self.legal_bases if basis.text not in overrides.left_out]
+        legal_bases += map(_normalize_own_legal_basis, overrides.bases)
 
         return replace(
             self,
-            place=own.place_name or self.place,
+            place=overrides.place_name or self.place,
             committee=committee,
-            standing=replace(standing_body, address=own.standing_address or address),
-            council=_apply_nonempty_overrides(self.council, lines=own.council_lines, symbol=own.council_symbol),
-            authority=f"CHỦ TỊCH {committee.name.upper()}" if own.committee_name else self.authority,
-            carried_out_by=own.carried_out_by or _replace_body_names(self.carried_out_by, new_names),
-            copies_to=own.copies_to or _replace_body_names(self.copies_to, new_names),
-            bases=tuple(sorted(bases, key=_get_legal_basis_rank) if own.bases else bases),
+            standing_body=replace(standing_body, address=overrides.standing_address or address),
+            council=_apply_nonempty_overrides(
+                self.council, lines=overrides.council_lines, symbol=overrides.council_symbol
+            ),
+            authority=f"CHỦ TỊCH {committee.name.upper()}" if overrides.committee_name else self.authority,
+            carried_out_by=overrides.carried_out_by or _replace_body_names(self.carried_out_by, new_names_by_old_name),
+            copies_to=overrides.copies_to or _replace_body_names(self.copies_to, new_names_by_old_name),
+            legal_bases=tuple(sorted(legal_bases, key=_get_legal_basis_rank) if overrides.bases else legal_bases),
         )
 
     def build_letterhead(
-        self, body: IssuingBody, kind: str, *, on: date | None = None, symbol: str = "", **extra_fields: object
+        self, body: IssuingBody, kind: str, *, day: date | None = None, symbol: str = "", **extra_fields: object
     ) -> Letterhead:
         """Build a letterhead. ``kind`` is the paper's abbreviation, such as ``TTr``; empty if it is unnumbered.
 
-        ``extra_fields`` may hold ``number``, ``subject``, and ``open=True`` if number and date are filled in at issue.
+        ``extra_fields`` may hold ``number``, ``subject``, and ``open=True`` if number and date are filled in at
+        issue.
         """
         place = body.place or self.place
         return {
@@ -276,7 +282,7 @@ class IssuingOffice:
             "body": list(body.lines),
             "symbol": symbol or (f"{kind}-{body.symbol}" if kind else ""),
             "place": place,
-            "dated": f"{place}, {format_official_date(on)}" if on else "",
+            "dated": f"{place}, {format_official_date(day)}" if day else "",
             **extra_fields,
         }
 
@@ -286,42 +292,44 @@ def derive_head_title(body_name: str) -> str:
     return next(posts, GENERAL_HEAD_TITLE)
 
 
-def build_default_issuing_office(province: Province, model: IssuingOffice) -> IssuingOffice:
-    """Build the office of a province that has no office file: standard names, the rest from ``model``."""
+def build_default_issuing_office(province: Province, model_office: IssuingOffice) -> IssuingOffice:
+    """Build the office of a province that has no office file: standard names, the rest from ``model_office``."""
     kind_prefix = next((prefix for prefix in PARTY_COMMITTEE_BY_KIND if province.name.lower().startswith(prefix)), "")
-    kind = kind_prefix or "tỉnh"
-    place = province.name[len(kind_prefix) :].strip()
-    province_name = f"{kind} {place}"
+    province_kind = kind_prefix or "tỉnh"
+    place_name = province.name[len(kind_prefix) :].strip()
+    province_name = f"{province_kind} {place_name}"
 
     parent_lines = (f"UBND {province_name.upper()}",)
     body_name = province.standing_body_name.partition(" (")[0]  # drop the description in brackets
     standing_body = replace(
-        model.standing.copy_with_name(body_name),
+        model_office.standing_body.copy_with_name(body_name),
         parent=parent_lines,
         division="",
-        address=f"{body_name} {province_name} (cơ quan thường trực Hội đồng Thi đua - Khen thưởng {kind})",
+        address=f"{body_name} {province_name} (cơ quan thường trực Hội đồng Thi đua - Khen thưởng {province_kind})",
     )
-    new_names = {
-        f"{model.standing.head} {model.standing.name}": f"{standing_body.head} {body_name}",
-        model.standing.name: body_name,
-        "Tỉnh ủy": PARTY_COMMITTEE_BY_KIND[kind],
-        " tỉnh": f" {kind}",
+    new_names_by_old_name = {
+        f"{model_office.standing_body.head} {model_office.standing_body.name}": f"{standing_body.head} {body_name}",
+        model_office.standing_body.name: body_name,
+        "Tỉnh ủy": PARTY_COMMITTEE_BY_KIND[province_kind],
+        " tỉnh": f" {province_kind}",
     }
 
     committee_name = f"Ủy ban nhân dân {province_name}"
     return replace(
-        model,
+        model_office,
         province_id=province.id,
         province=province_name,
-        place=place,
+        place=place_name,
         committee=replace(
-            model.committee, name=committee_name, lines=(model.committee.lines[0], province_name.upper())
+            model_office.committee, name=committee_name, lines=(model_office.committee.lines[0], province_name.upper())
         ),
-        standing=standing_body,
-        council=replace(model.council, name=f"Hội đồng Thi đua - Khen thưởng {province_name}", parent=parent_lines),
+        standing_body=standing_body,
+        council=replace(
+            model_office.council, name=f"Hội đồng Thi đua - Khen thưởng {province_name}", parent=parent_lines
+        ),
         authority=f"CHỦ TỊCH {committee_name.upper()}",
-        carried_out_by=_replace_body_names(model.carried_out_by, new_names),
-        copies_to=_replace_body_names(model.copies_to, new_names),
+        carried_out_by=_replace_body_names(model_office.carried_out_by, new_names_by_old_name),
+        copies_to=_replace_body_names(model_office.copies_to, new_names_by_old_name),
     )
 
 
@@ -329,16 +337,16 @@ def _apply_nonempty_overrides(body: IssuingBody, **overrides: object) -> Issuing
     return replace(body, **{name: value for name, value in overrides.items() if value})  # type: ignore[arg-type]
 
 
-def _replace_body_names(lines: tuple[str, ...], names: Mapping[str, str]) -> tuple[str, ...]:
+def _replace_body_names(lines: tuple[str, ...], new_names_by_old_name: Mapping[str, str]) -> tuple[str, ...]:
     """Replace the bodies' names in each line, except those of central (“Trung ương”) bodies."""
-    name_pattern = re.compile(f"({'|'.join(map(re.escape, names))})(?! Trung ương)")
-    return tuple(name_pattern.sub(lambda match: names[match[1]], line) for line in lines)
+    name_pattern = re.compile(f"({'|'.join(map(re.escape, new_names_by_old_name))})(?! Trung ương)")
+    return tuple(name_pattern.sub(lambda match: new_names_by_old_name[match[1]], line) for line in lines)
 
 
-def _normalize_own_legal_basis(own: OwnBasis) -> LegalBasis:
+def _normalize_own_legal_basis(overrides: OwnBasis) -> LegalBasis:
     """Normalize a basis that the province entered; it counts as confirmed if it has a source."""
-    text = own.text.strip(" .,;").removeprefix(LEGAL_BASIS_PREFIX)
-    return LegalBasis(**asdict(own) | {"text": LEGAL_BASIS_PREFIX + text}, confirmed=bool(own.source))
+    text = overrides.text.strip(" .,;").removeprefix(LEGAL_BASIS_PREFIX)
+    return LegalBasis(**asdict(overrides) | {"text": LEGAL_BASIS_PREFIX + text}, confirmed=bool(overrides.source))
 
 
 def _get_legal_basis_rank(basis: LegalBasis) -> int:

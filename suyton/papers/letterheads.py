@@ -18,14 +18,14 @@ _PLACE_AFTER_NAME = re.compile(r", (xã(?! hội)|phường|đặc khu|thị tr�
 def build_unit_issuing_body(unit: Unit, office: IssuingOffice, parent_name: str = "") -> IssuingBody:
     """Build a unit's issuing body. For a commune, it is its People's Committee, with the commune as place of issue."""
     if commune := split_commune_name(unit.name):
-        kind, name = commune
-        full_name = f"{kind.capitalize() if name[0].isdigit() else kind} {name}"
+        commune_kind, commune_name = commune
+        full_name = f"{commune_kind.capitalize() if commune_name[0].isdigit() else commune_kind} {commune_name}"
         return IssuingBody(
             name=f"Ủy ban nhân dân {full_name}",
             lines=("ỦY BAN NHÂN DÂN", full_name.upper()),
             symbol="UBND",
             head="Chủ tịch",
-            place=full_name if name[0].isdigit() else name,
+            place=full_name if commune_name[0].isdigit() else commune_name,
             signs_for="Ủy ban nhân dân",
         )
     return IssuingBody(
@@ -48,10 +48,10 @@ def build_nominee_issuing_body(
     if nomination.subject_kind in NON_UNIT_SUBJECT_KINDS or is_division(name):
         return _NO_LETTERHEAD
 
-    own_body = build_unit_issuing_body(Unit(nomination.subject_id, name), office)
-    if nomination.subject_kind is SubjectKind.COLLECTIVE and own_body.head == GENERAL_HEAD_TITLE:
+    nominee_body = build_unit_issuing_body(Unit(nomination.subject_id, name), office)
+    if nomination.subject_kind is SubjectKind.COLLECTIVE and nominee_body.head == GENERAL_HEAD_TITLE:
         return _NO_LETTERHEAD  # no known kind of body: a hamlet or a club has no head with a seal
-    return replace(own_body, symbol="")  # the service does not know how this body numbers its papers
+    return replace(nominee_body, symbol="")  # the service does not know how this body numbers its papers
 
 
 def _list_parent_lines(unit: Unit, office: IssuingOffice, parent_name: str) -> tuple[str, ...]:

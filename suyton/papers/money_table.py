@@ -22,19 +22,19 @@ def build_prize_money_table(
     decision: Decision, office: IssuingOffice, rulebook: Rulebook, priced_on: date, decision_date: date
 ) -> Content:
     """Build the prize table with the base wage stored at signing or, for older decisions, the wage on ``priced_on``."""
-    rule = rulebook.award(decision.award_id)
+    award = rulebook.award(decision.award_id)
     base_wage = find_base_wage(rulebook.base_wages, priced_on)
     wage_vnd = decision.wage_vnd or (base_wage.vnd if base_wage else 0)
-    has_only_fixed_sums = bool(rule.prizes) and all(prize.vnd for prize in rule.prizes)
+    has_only_fixed_sums = bool(award.prizes) and all(prize.vnd for prize in award.prizes)
     is_rounded = rulebook.prize_rounding > 1 and not has_only_fixed_sums
 
     def build_recipient_row(recipient: Recipient) -> Content:
-        return {**build_recipient_fields(recipient), "multiple": _format_wage_multiple(rule, recipient.subject_kind)}
+        return {**build_recipient_fields(recipient), "multiple": _format_wage_multiple(award, recipient.subject_kind)}
 
     return {
         "title": f"Bảng kê tiền thưởng theo {decision.title}",
-        "letterhead": office.build_letterhead(office.standing, ""),
-        "award": build_award_fields(rule, decision.current_recipients),
+        "letterhead": office.build_letterhead(office.standing_body, ""),
+        "award": build_award_fields(award, decision.current_recipients),
         "decision": build_decision_reference(decision, decision_date),
         "committee": office.committee.name,
         "wage": format_vnd_digits(wage_vnd) if wage_vnd and not has_only_fixed_sums else "",
@@ -44,11 +44,12 @@ def build_prize_money_table(
         "total": format_vnd_digits(decision.total_vnd),
         "in_words": spell_vnd_amount(decision.total_vnd),
         "fund": decision.fund,
-        "signer": {"post": office.standing.head, "name": office.standing.head_name},
+        "signer": {"post": office.standing_body.head, "name": office.standing_body.head_name},
     }
 
 
-def _format_wage_multiple(rule: AwardRule, subject: SubjectKind) -> str:
+def _format_wage_multiple(award: AwardRule, subject_kind: SubjectKind) -> str:
     return next(
-        (format_decimal(prize.multiple) for prize in rule.prizes if prize.subject is subject and not prize.vnd), ""
+        (format_decimal(prize.multiple) for prize in award.prizes if prize.subject is subject_kind and not prize.vnd),
+        "",
     )

@@ -12,7 +12,10 @@ def is_typed_afterwards(at: datetime, counts: PaperCounts) -> bool:
 
 
 def describe_paper_count(count: PaperCount) -> str:
-    """Say how the vote was held, with how many papers, and who entered and confirmed it."""
+    """Say how the vote was held, with how many papers, and who entered and confirmed it.
+
+    The count's ``present``, ``ballot_papers``, ``spoilt_papers`` and ``written_opinions`` are numbers.
+    """
     vote_time = format_official_time(count.held_at)
     opinion_count = format_two_digits(count.written_opinions)
     if count.written_opinions and not count.present:

@@ -17,9 +17,9 @@ from suyton.domain.sitting.state import Sitting
 from suyton.papers.council_minutes import name_proceedings
 from suyton.papers.issuing_office import IssuingOffice
 from suyton.papers.phrases import (
-    Awards,
+    AwardNamesByCaseId,
     Content,
-    TermLookup,
+    LabelLookup,
     format_two_digits,
     format_winning_rows,
 )
@@ -33,43 +33,47 @@ _RECOMMENDED_STAGES = DECIDED_STAGES | {
 
 
 def build_submission_to_chairman(
-    sitting: Sitting, cases_by_id: Mapping[str, Nomination], office: IssuingOffice, awards: Awards, terms: TermLookup
+    sitting: Sitting,
+    cases_by_id: Mapping[str, Nomination],
+    office: IssuingOffice,
+    award_names_by_case_id: AwardNamesByCaseId,
+    get_label: LabelLookup,
 ) -> Content:
-    cases = []
-    lines = []
-    for line in build_sitting_minutes(sitting).lines:
-        case = cases_by_id[line.nomination_id]
-        if line.result is LineResult.CARRIED and _is_still_recommended(case, sitting):
-            name = case.name_on_paper if case.spelling_corrections else line.name
+    recommended_cases = []
+    recommended_tallies = []
+    for candidate_tally in build_sitting_minutes(sitting).lines:
+        case = cases_by_id[candidate_tally.nomination_id]
+        if candidate_tally.result is LineResult.CARRIED and _is_still_recommended(case, sitting):
+            name = case.name_on_paper if case.spelling_corrections else candidate_tally.name
             remark = " (đang tạm dừng xem xét, chờ kết luận)" if case.is_held else ""
-            cases.append(case)
-            lines.append(replace(line, name=f"{name}{remark}"))
+            recommended_cases.append(case)
+            recommended_tallies.append(replace(candidate_tally, name=f"{name}{remark}"))
 
-    recommended_rows = format_winning_rows(lines, awards)
+    recommended_rows = format_winning_rows(recommended_tallies, award_names_by_case_id)
     day = to_local_date(sitting.stage_since)
-    subject = f"Về việc {_format_subject(sitting)}"
+    letter_subject = f"Về việc {_format_subject(sitting)}"
     return {
-        "title": f"Tờ trình {subject[0].lower()}{subject[1:]}, {format_official_date(day)}",
-        "letterhead": office.build_letterhead(office.standing, "TTr"),
-        "heading": {"kind": "TỜ TRÌNH", "subject": subject},
+        "title": f"Tờ trình {letter_subject[0].lower()}{letter_subject[1:]}, {format_official_date(day)}",
+        "letterhead": office.build_letterhead(office.standing_body, "TTr"),
+        "heading": {"kind": "TỜ TRÌNH", "subject": letter_subject},
         "addressees": [f"Chủ tịch {office.committee.name}"],
         "bases": office.list_legal_basis_texts(day),
-        "standing": office.standing.name,
+        "standing": office.standing_body.name,
         "council": sitting.body_name,
         "body": sitting.body.value,
         "held": format_official_date(to_local_date(sitting.meets_at)),
         "counts": [
-            {"kind": terms("subject_kind", kind.value), "count": format_two_digits(count)}
+            {"kind": get_label("subject_kind", kind.value), "count": format_two_digits(count)}
             for kind in SubjectKind
-            if (count := sum(case.subject_kind is kind for case in cases))
+            if (count := sum(case.subject_kind is kind for case in recommended_cases))
         ],
         "total": format_two_digits(len(recommended_rows)),
-        "decided_above": format_two_digits(sum(case.is_decided_above for case in cases)),
+        "decided_above": format_two_digits(sum(case.is_decided_above for case in recommended_cases)),
         "lines": recommended_rows,
         "is_in_writing": sitting.was_asked_in_writing,
         "is_from_paper": bool(list_confirmed_counts(sitting.paper_counts)),
-        "recipients": ["Như trên", "Thành viên Hội đồng", office.standing.filing_note],
-        "signatures": [{"post": [office.standing.head.upper()], "name": office.standing.head_name}],
+        "recipients": ["Như trên", "Thành viên Hội đồng", office.standing_body.filing_note],
+        "signatures": [{"post": [office.standing_body.head.upper()], "name": office.standing_body.head_name}],
     }
 
 

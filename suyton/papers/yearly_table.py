@@ -14,12 +14,12 @@ MOVEMENTS = {
 
 
 def build_yearly_table_paper(
-    table: YearlyTable, counted: CategoryCounts, year: int, office: IssuingOffice, counted_on: date
+    table: YearlyTable, category_counts: CategoryCounts, year: int, office: IssuingOffice, counted_on: date
 ) -> Content:
     first_day, last_day = get_reporting_period(year)
     return {
         "title": f"{table.name_vi}, năm {year}",
-        "letterhead": office.build_letterhead(office.standing, "BC", on=counted_on),
+        "letterhead": office.build_letterhead(office.standing_body, "BC", day=counted_on),
         "number": f"{table.code}.N/BNV-TĐKT",
         "source": table.citation.source,
         "period": f"{first_day:%d/%m/%Y} đến {last_day:%d/%m/%Y}",
@@ -29,9 +29,9 @@ def build_yearly_table_paper(
             {
                 "name": row.name_vi,
                 "number": row.number,
-                "figures": [str(count or "") for count in table.count_row_by_column(counted, row)],
+                "figures": [str(count or "") for count in table.count_row_by_column(category_counts, row)],
             }
-            for row in table.list_shown_rows(counted)
+            for row in table.list_shown_rows(category_counts)
         ],
-        "signer": {"post": office.standing.head, "name": office.standing.head_name},
+        "signer": {"post": office.standing_body.head, "name": office.standing_body.head_name},
     }

@@ -47,8 +47,8 @@ class Verifier:
     def parse_public_key(cls, text: str) -> Self:
         name, _, id_and_key = text.strip().partition("+")
         key_id, _, base64_key = id_and_key.partition("+")
-        body = decode_base64_or_empty(base64_key)
-        verifier = cls(name, body[0] if body else 0, body[1:])
+        raw_bytes = decode_base64_or_empty(base64_key)
+        verifier = cls(name, raw_bytes[0] if raw_bytes else 0, raw_bytes[1:])
         if not _NAME.fullmatch(name) or _KEY_BYTES.get(verifier.kind) != len(verifier.key):
             raise ProofFault(f"“{text[:100]}” is no key in the form name+id+key")
         if verifier.id.hex() != key_id:
@@ -88,18 +88,18 @@ class SigningKey:
     def parse_private_key(cls, text: str) -> Self:
         name, _, id_and_key = text.strip().removeprefix(_PRIVATE_KEY_PREFIX).partition("+")
         key_id, _, base64_key = id_and_key.partition("+")
-        body = decode_base64_or_empty(base64_key)
-        if not text.startswith(_PRIVATE_KEY_PREFIX) or len(body) != 33 or body[0] not in (LOG, WITNESS):
+        raw_bytes = decode_base64_or_empty(base64_key)
+        if not text.startswith(_PRIVATE_KEY_PREFIX) or len(raw_bytes) != 33 or raw_bytes[0] not in (LOG, WITNESS):
             raise ProofFault("this is no private key for notes")
 
-        signing_key = cls(name, body[0], body[1:])
+        signing_key = cls(name, raw_bytes[0], raw_bytes[1:])
         if signing_key.public_key.id.hex() != key_id:
             raise ProofFault(f"the private key of {name} was changed")
         return signing_key
 
     def serialize_private_key(self) -> str:
-        body = encode_base64(bytes([self.kind]) + self.seed)
-        return f"{_PRIVATE_KEY_PREFIX}{self.name}+{self.public_key.id.hex()}+{body}"
+        raw_bytes = encode_base64(bytes([self.kind]) + self.seed)
+        return f"{_PRIVATE_KEY_PREFIX}{self.name}+{self.public_key.id.hex()}+{raw_bytes}"
 
     @property
     def public_key(self) -> Verifier:
@@ -136,10 +136,10 @@ class NoteSignature:
     def parse_line(cls, line: str) -> Self:
         mark, _, name_and_signature = line.partition(" ")
         name, _, base64_signature = name_and_signature.partition(" ")
-        body = decode_base64_or_empty(base64_signature)
-        if mark != "—" or not _NAME.fullmatch(name) or len(body) < 5:
+        raw_bytes = decode_base64_or_empty(base64_signature)
+        if mark != "—" or not _NAME.fullmatch(name) or len(raw_bytes) < 5:
             raise ProofFault("a signature of the note is not written as one")
-        return cls(name, body[:4], body[4:])
+        return cls(name, raw_bytes[:4], raw_bytes[4:])
 
     def __str__(self) -> str:
         return f"— {self.name} {encode_base64(self.key_id + self.body)}\n"
@@ -280,8 +280,8 @@ def decode_hash_lines(lines: Iterable[str]) -> list[bytes]:
     return hashes
 
 
-def encode_base64(body: bytes) -> str:
-    return base64.b64encode(body).decode("ascii")
+def encode_base64(raw_bytes: bytes) -> str:
+    return base64.b64encode(raw_bytes).decode("ascii")
 
 
 def decode_base64_or_empty(text: str) -> bytes:

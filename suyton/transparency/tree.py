@@ -95,13 +95,13 @@ class MerkleTree:
         return hash_node(self._hash_leaf_range(start, middle), self._hash_leaf_range(middle, end))
 
     def _hash_full_subtree(self, height: int, index: int) -> bytes:
-        level, inner = divmod(height, TILE_LEVELS)
-        tile, first = divmod(index << inner, HASHES_PER_TILE)
-        width = count_tile_hashes(self.size, level, tile)
-        hashes = self._tile(level, tile, width)
+        level, height_in_tile = divmod(height, TILE_LEVELS)
+        tile_index, first_position = divmod(index << height_in_tile, HASHES_PER_TILE)
+        width = count_tile_hashes(self.size, level, tile_index)
+        hashes = self._tile(level, tile_index, width)
         if len(hashes) != width:
             raise ProofFault(f"the log lacks hashes of its level {level}")
-        return compute_subtree_root(hashes[first : first + (1 << inner)])
+        return compute_subtree_root(hashes[first_position : first_position + (1 << height_in_tile)])
 
     # The released names.
     inclusion = build_inclusion_proof
@@ -120,10 +120,10 @@ class StreamedTree:
         """The roots of the full subtrees, largest first."""
 
     def append_leaf_hash(self, leaf: bytes) -> None:
-        beside = self.size
-        while beside & 1:
+        leaves_to_the_left = self.size
+        while leaves_to_the_left & 1:
             leaf = hash_node(self._full_subtree_roots.pop(), leaf)
-            beside = beside >> 1
+            leaves_to_the_left = leaves_to_the_left >> 1
         self._full_subtree_roots.append(leaf)
         self.size += 1
 
@@ -155,8 +155,8 @@ def check_consistency_proof(old_size: int, old_root: bytes, size: int, root: byt
     if not 0 <= old_size <= size:
         raise ProofFault(f"a tree of {size} leaves does not follow one of {old_size}")
     if old_size in (0, size):
-        is_false = old_size == 0 and old_root != EMPTY_ROOT
-        if path or is_false or (old_size == size and old_root != root):
+        has_wrong_empty_root = old_size == 0 and old_root != EMPTY_ROOT
+        if path or has_wrong_empty_root or (old_size == size and old_root != root):
             raise ProofFault("the same number of leaves comes to another root")
         return
     if _compute_old_and_new_roots(old_size, size, path, old_root) != (old_root, root):

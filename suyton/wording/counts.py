@@ -11,32 +11,40 @@ def format_count_check_result(wording: Wording, language: Language, finding: Cou
     return wording.format_message(language, f"count.{outcome}.{finding.code}", **finding.facts)
 
 
-def format_vote_arithmetic(wording: Wording, language: Language, ballot: Ballot, line: TallyLine) -> str:
-    facts: dict[str, object] = {
-        "uncast": ballot.electorate - line.yes - line.no - line.abstain - line.recused,
+def format_vote_arithmetic(wording: Wording, language: Language, ballot: Ballot, candidate_tally: TallyLine) -> str:
+    params: dict[str, object] = {
+        "uncast": ballot.electorate
+        - candidate_tally.yes
+        - candidate_tally.no
+        - candidate_tally.abstain
+        - candidate_tally.recused,
         "electorate": ballot.electorate,
-        "threshold": ballot.rule(line.award_id).threshold,
+        "threshold": ballot.rule(candidate_tally.award_id).threshold,
     }
-    if not line.recused:
-        return wording.format_message(language, "count.arithmetic", **_get_vote_totals_and_result(line), **facts)
+    if not candidate_tally.recused:
+        return wording.format_message(
+            language, "count.arithmetic", **_get_vote_totals_and_result(candidate_tally), **params
+        )
 
-    (candidate,) = (candidate for candidate in ballot.slate if candidate.nomination_id == line.nomination_id)
-    facts |= {"recused": line.recused, "base": ballot.base(candidate)}
-    return wording.format_message(language, "count.arithmetic_recused", **_get_vote_totals_and_result(line), **facts)
+    (candidate,) = (candidate for candidate in ballot.slate if candidate.nomination_id == candidate_tally.nomination_id)
+    params |= {"recused": candidate_tally.recused, "base": ballot.base(candidate)}
+    return wording.format_message(
+        language, "count.arithmetic_recused", **_get_vote_totals_and_result(candidate_tally), **params
+    )
 
 
-def format_candidate_recount(wording: Wording, language: Language, ballot: Ballot, line: RecountedLine) -> str:
+def format_candidate_recount(wording: Wording, language: Language, ballot: Ballot, recount: RecountedLine) -> str:
     """Format a candidate's count, with the published and recounted totals side by side if they differ."""
-    candidate_facts = {"name": line.counted.unit_name, "award": line.counted.award_id}
-    if line.holds:
-        arithmetic = format_vote_arithmetic(wording, language, ballot, line.counted)
-        return wording.format_message(language, "count.line", **candidate_facts, arithmetic=arithmetic)
+    candidate_params = {"name": recount.counted.unit_name, "award": recount.counted.award_id}
+    if recount.holds:
+        arithmetic = format_vote_arithmetic(wording, language, ballot, recount.counted)
+        return wording.format_message(language, "count.line", **candidate_params, arithmetic=arithmetic)
 
     totals = {
         source: wording.format_message(language, "count.figures", **_get_vote_totals_and_result(tally_line))
-        for source, tally_line in (("published", line.published), ("counted", line.counted))
+        for source, tally_line in (("published", recount.published), ("counted", recount.counted))
     }
-    return wording.format_message(language, "count.line_differs", **candidate_facts, **totals)
+    return wording.format_message(language, "count.line_differs", **candidate_params, **totals)
 
 
 def _get_vote_totals_and_result(line: TallyLine) -> dict[str, object]:

@@ -12,19 +12,19 @@ _ALLOWANCE_CLAUSES = (
 )
 
 
-def format_provision_value(wording: Wording, language: Language, code: str, facts: Mapping[str, str]) -> str:
-    clauses = [f"allowance_clause.{term}" for term in _ALLOWANCE_CLAUSES if term in facts]
+def format_provision_value(wording: Wording, language: Language, code: str, params: Mapping[str, str]) -> str:
+    clauses = [f"allowance_clause.{term}" for term in _ALLOWANCE_CLAUSES if term in params]
     keys = [f"provision.{code}", *(clauses if code.startswith("allowance") else ())]
-    return "; ".join(wording.format_message(language, key, **facts) for key in keys)
+    return "; ".join(wording.format_message(language, key, **params) for key in keys)
 
 
 def format_provision(wording: Wording, language: Language, provision: Stated) -> str:
-    words = format_provision_value(wording, language, provision.code, dict(provision.facts))
-    papers = ", ".join(wording.get_label(language, "paper", kind) for kind in provision.papers)
+    value_text = format_provision_value(wording, language, provision.code, dict(provision.facts))
+    paper_labels = ", ".join(wording.get_label(language, "paper", kind) for kind in provision.papers)
     name = provision.name_vi if language == "vi" else provision.name_en
-    description = f"{name} ({words})" if name else words
+    description = f"{name} ({value_text})" if name else value_text
     return (
-        f"{description}; {wording.format_message(language, 'provision.papers', papers=papers)}"
-        if papers
+        f"{description}; {wording.format_message(language, 'provision.papers', papers=paper_labels)}"
+        if paper_labels
         else description
     )

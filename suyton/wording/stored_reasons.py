@@ -35,8 +35,8 @@ def parse_system_written_reason(text: str) -> tuple[str, Mapping[str, str]] | No
     """Return the code and facts of a text that the service wrote; None for any other text."""
     for code, pattern in _REASON_PATTERNS.items():
         if match := pattern.fullmatch(text):
-            facts = match.groupdict()
-            if "day" in facts:
-                facts["day"] = datetime.strptime(facts["day"], "%d/%m/%Y").date().isoformat()  # noqa: DTZ007 (a day, no moment)
-            return code, facts
+            params = match.groupdict()
+            if "day" in params:
+                params["day"] = datetime.strptime(params["day"], "%d/%m/%Y").date().isoformat()  # noqa: DTZ007 (a day, no moment)
+            return code, params
     return None

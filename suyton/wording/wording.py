@@ -46,7 +46,7 @@ class Wording:
     """All sentences of all languages, by dotted key such as ``error.reason_missing``."""
 
     sentences: dict[Language, Terms]
-    _speakers: dict[Language, "_MessageFormatter"] = field(default_factory=dict, compare=False, repr=False)
+    _formatters: dict[Language, "_MessageFormatter"] = field(default_factory=dict, compare=False, repr=False)
 
     @staticmethod
     @cache
@@ -60,10 +60,10 @@ class Wording:
 
     def update_terms(self, terms: Mapping[Language, Terms]) -> None:
         """Add or replace terms in a copy from `copy_with_extra_terms`, while other threads may read it."""
-        for language, new in terms.items():
-            if not new.items() <= self.sentences[language].items():
-                self.sentences[language] = {**self.sentences[language], **new}
-                self._speakers[language] = _MessageFormatter(self.sentences[language], language, self.sentences["vi"])
+        for language, new_terms in terms.items():
+            if not new_terms.items() <= self.sentences[language].items():
+                self.sentences[language] = {**self.sentences[language], **new_terms}
+                self._formatters[language] = _MessageFormatter(self.sentences[language], language, self.sentences["vi"])
 
     def has_message(self, language: Language, key: str) -> bool:
         return key in self.sentences[language]
@@ -101,9 +101,9 @@ class Wording:
         return self._get_formatter(language).format_field(source, "cited")
 
     def _get_formatter(self, language: Language) -> "_MessageFormatter":
-        if language not in self._speakers:
-            self._speakers[language] = _MessageFormatter(self.sentences[language], language, self.sentences["vi"])
-        return self._speakers[language]
+        if language not in self._formatters:
+            self._formatters[language] = _MessageFormatter(self.sentences[language], language, self.sentences["vi"])
+        return self._formatters[language]
 
     def get_label(self, language: Language, vocabulary: str, code: str) -> str:
         """Return a code's label, or the code itself if it has none."""

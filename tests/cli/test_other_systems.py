@@ -35,7 +35,7 @@ def test_the_client_reads_its_token_on_windows_where_every_file_looks_readable_t
     token.chmod(0o666)
     monkeypatch.setattr(client_commands, "Suyton", stop_before_connecting)
     monkeypatch.setattr(sys, "platform", "win32")
-    run(["tasks"], {client_commands.TOKEN_FILE: str(token)})
+    run(["tasks"], {client_commands.TOKEN_FILE_VARIABLE: str(token)})
     assert "read abc" in capsys.readouterr().err
 
 

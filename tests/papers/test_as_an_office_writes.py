@@ -104,7 +104,7 @@ def test_a_report_does_not_mention_the_award_that_it_asks_for():
     honours = (*RECORD.honours, Honour(OF_A_PERSON.award_id, 2023, nomination_id=OF_A_PERSON.id))
     record = replace(RECORD, honours=honours)
     report = build_achievement_report(
-        OF_A_PERSON, HEALTH_UNIT, record, scored=None, awards=RULED, office=OFFICE_FILE, terms=term
+        OF_A_PERSON, HEALTH_UNIT, record, unit_score=None, awards=RULED, office=OFFICE_FILE, get_label=term
     )
     assert [honour["year"] for honour in report["honours"]] == ["2021"]
 
@@ -196,7 +196,7 @@ def test_papers_state_no_period_and_no_issuer_that_nobody_gave():
     career = replace(OF_A_PERSON, kind=CommendationKind.LONG_SERVICE, **whole_year)
     record = replace(RECORD, honours=(Honour(OF_A_PERSON.award_id, 2020, decided_by="Liên đoàn Lao động tỉnh"),))
     report = build_achievement_report(
-        career, HEALTH_UNIT, record, scored=None, awards=RULED, office=OFFICE_FILE, terms=term
+        career, HEALTH_UNIT, record, unit_score=None, awards=RULED, office=OFFICE_FILE, get_label=term
     )
     # In English: the provincial labour federation
     assert (report["period"], report["honours"][0]["issuer"]) == ("", "Liên đoàn Lao động tỉnh")
@@ -210,5 +210,5 @@ def test_a_notice_for_a_commune_goes_to_its_committee():
 
 def test_a_citation_keeps_its_five_years_if_their_ratings_are_unproven():
     case = replace(LETTER_OF_A_UNIT, year=2026, ground_id="collective_five_years")
-    citation = format_merit_citation(case, unknown=["rating:2023"])
+    citation = format_merit_citation(case, unproven_fact_codes=["rating:2023"])
     assert citation == "Đã có thành tích xuất sắc trong công tác từ năm 2022 đến năm 2026"

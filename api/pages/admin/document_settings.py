@@ -107,7 +107,7 @@ def show_letterhead_settings(province_id: str, ctx: SignedIn) -> Response:
         along=defaults.overridable_details,
         laws=[
             (basis.text, _describe_legal_basis(ctx, basis))
-            for basis in defaults.bases
+            for basis in defaults.legal_bases
             if basis.is_unexpired_on(ctx.today)
         ],
         looks=_render_letterhead_previews(ctx, province_id, ctx.redisplayed_form) if ctx.redisplayed_form else {},

@@ -75,7 +75,7 @@ def list_legal_bases(sources: PaperSources) -> tuple[BasisShown, ...]:
             confirmed=basis.confirmed,
         )
         for office in offices
-        for basis in office.bases
+        for basis in office.legal_bases
     )
 
 

@@ -28,7 +28,7 @@ from suyton.papers.issuing_office import (
     TextPosition,
     build_default_issuing_office,
 )
-from suyton.papers.phrases import TermLookup
+from suyton.papers.phrases import LabelLookup
 
 BUILT_IN_OFFICES_DIR = Path(__file__).parents[2] / "papers" / "offices"
 DEFAULT_PROVINCE_ID = "bac-kan"
@@ -87,7 +87,7 @@ class IssuingOffices:
 
 
 def render_sample_papers(
-    office: IssuingOffice, renderer: TypstRenderer, rulebook: Rulebook, at: datetime, terms: TermLookup
+    office: IssuingOffice, renderer: TypstRenderer, rulebook: Rulebook, at: datetime, terms: LabelLookup
 ) -> dict[DocumentKind, bytes]:
     """Render sample papers to validate an office's details before they take effect.
 
@@ -110,12 +110,12 @@ def read_office_file(province_id: str, templates_dir: Path | None = None) -> Iss
         province=root.get_text("province"),
         place=root.get_text("place"),
         committee=_parse_issuing_body(root.get_table("committee")),
-        standing=_parse_issuing_body(root.get_table("standing")),
+        standing_body=_parse_issuing_body(root.get_table("standing")),
         council=_parse_issuing_body(root.get_table("council")),
         authority=decisions.get_text("authority"),
         chairman=decisions.get_text("chairman"),
         vice_chairman=decisions.get_text("vice_chairman"),
-        bases=tuple(_parse_legal_basis(section) for section in decisions.get_tables("basis")),
+        legal_bases=tuple(_parse_legal_basis(section) for section in decisions.get_tables("basis")),
         carried_out_by=decisions.get_texts("carried_out_by"),
         copies_to=decisions.get_texts("copies_to"),
         listed_up_to=decisions.get_positive_int("listed_up_to"),

@@ -30,7 +30,7 @@ def test_every_office_that_comes_along_can_be_read(province):
 @each_province
 def test_every_basis_says_where_it_was_read_and_one_of_each_is_named_on_every_day(province):
     office = read_office_file(province)
-    assert all(basis.source for basis in office.bases)
+    assert all(basis.source for basis in office.legal_bases)
     day = date(2020, 7, 1)
     while day < date(2028, 1, 1):
         named = office.list_legal_basis_texts(day)
@@ -110,7 +110,7 @@ def test_a_province_that_begins_heads_its_papers_by_its_own_names(tmp_path):
         standing_body_name="Sở Nội vụ (cơ quan thường trực)",
         council_id="hd",
     )
-    undivided = replace(model.standing, division="")
+    undivided = replace(model.standing_body, division="")
     assert build_default_issuing_office(of_its_own, model) == replace(model, standing=undivided)
     new = Province(
         id="hue",
@@ -123,12 +123,12 @@ def test_a_province_that_begins_heads_its_papers_by_its_own_names(tmp_path):
     assert (office.province, office.place) == ("thành phố Huế", "Huế")  # Huế city
     assert office.committee.lines == ("ỦY BAN NHÂN DÂN", "THÀNH PHỐ HUẾ")  # People's Committee
     # In English: short for the awards board; head of the board
-    assert (office.standing.symbol, office.standing.head) == ("BTĐKT", "Trưởng ban")
+    assert (office.standing_body.symbol, office.standing_body.head) == ("BTĐKT", "Trưởng ban")
     assert "Bắc Kạn" not in str(office)
-    assert "Nội vụ" not in str((office.standing, office.carried_out_by, office.copies_to))  # home affairs
+    assert "Nội vụ" not in str((office.standing_body, office.carried_out_by, office.copies_to))  # home affairs
     assert "Trưởng ban Ban Thi đua - Khen thưởng" in office.carried_out_by  # head of the awards board
     assert "TT Thành ủy, TT HĐND thành phố (b/c)" in office.copies_to  # the city's Party and Council, for information
-    assert office.bases == model.bases
+    assert office.legal_bases == model.legal_bases
 
 
 def test_a_missing_office_file_is_reported(tmp_path):
@@ -139,9 +139,9 @@ def test_a_missing_office_file_is_reported(tmp_path):
 
 def test_texts_that_name_the_standing_body_follow_its_new_name():
     office = read_office_file("bac-kan").apply_province_overrides(OwnOffice(standing_name="Ban Thi đua - Khen thưởng"))
-    assert office.standing.lines == ("BAN THI ĐUA - KHEN THƯỞNG",)  # the awards board
+    assert office.standing_body.lines == ("BAN THI ĐUA - KHEN THƯỞNG",)  # the awards board
     # In English: short for the awards board; head of the board
-    assert (office.standing.symbol, office.standing.head) == ("BTĐKT", "Trưởng ban")
+    assert (office.standing_body.symbol, office.standing_body.head) == ("BTĐKT", "Trưởng ban")
     assert "Trưởng ban Ban Thi đua - Khen thưởng" in office.carried_out_by  # head of the awards board
     assert "Sở Nội vụ" not in str(office)
     again = office.apply_province_overrides(OwnOffice(standing_name="Sở Nội vụ và Lao động"))
@@ -173,7 +173,7 @@ def test_a_province_adds_bases_of_its_own_and_leaves_others_out():
     }
     # In English: pursuant to Decision
     assert office.list_legal_basis_texts(today)[-1].startswith("Căn cứ Quyết định"), "laws come first"
-    assert [basis.confirmed for basis in office.bases if basis.source == "Công báo"] == [True]  # the gazette
+    assert [basis.confirmed for basis in office.legal_bases if basis.source == "Công báo"] == [True]  # the gazette
 
 
 def test_only_overrides_are_stored_so_that_the_rest_follows_the_file():

@@ -23,8 +23,10 @@ from tests.adapters.spreadsheets.edited_files import build_xlsx_row
 from tests.adapters.spreadsheets.file_builders import build_ods, build_xlsx
 from tests.adapters.spreadsheets.office_lists import PEOPLE
 
-EXAMPLES = int(os.environ.get("FUZZ_EXAMPLES", "0"))
-fuzz = settings(max_examples=EXAMPLES or 25, derandomize=not EXAMPLES, deadline=None, database=None)
+EXAMPLE_VOTER_COUNTS = int(os.environ.get("FUZZ_EXAMPLES", "0"))
+fuzz = settings(
+    max_examples=EXAMPLE_VOTER_COUNTS or 25, derandomize=not EXAMPLE_VOTER_COUNTS, deadline=None, database=None
+)
 
 
 def join_some(*pieces, most=8):

@@ -44,7 +44,7 @@ from tests.adapters.persistence.decisions.findings import (
     read_unmet_conditions,
 )
 from tests.adapters.persistence.racing import run_concurrently
-from tests.adapters.persistence.wrong_data import Awards
+from tests.adapters.persistence.wrong_data import AwardNamesByCaseId
 from tests.factories.blanks import MERIT
 from tests.factories.people_office import YEAR, PeopleOffice
 from tests.factories.registrar import FILE
@@ -192,7 +192,7 @@ def test_an_award_over_an_agencys_objection_is_noted(people_office):
         due_at=people_office.now,
         answer=AgencyAnswer.NEGATIVE,
     )
-    Awards(people_office.database).rewrite(case.chain, consultations=(objection,))
+    AwardNamesByCaseId(people_office.database).rewrite(case.chain, consultations=(objection,))
     assert "Công an tỉnh" in read_unmet_conditions(  # the provincial police
         people_office, people_office.grant_award(people_office.database.case_queries.get_nomination(case.id), number=1)
     )

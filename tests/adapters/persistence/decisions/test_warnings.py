@@ -23,7 +23,7 @@ from suyton.domain.record.record import Discipline, Honour, RecordedHold
 from suyton.domain.rules.award_rules import CommendationKind
 from suyton.domain.rules.policies import Unproven
 from tests.adapters.persistence.decisions.findings import FIGHTER, PRAISE, list_final_check_codes, read_unmet_conditions
-from tests.adapters.persistence.wrong_data import Awards
+from tests.adapters.persistence.wrong_data import AwardNamesByCaseId
 from tests.factories.blanks import MERIT
 from tests.factories.people_office import NAME, YEAR, PeopleOffice
 
@@ -234,7 +234,7 @@ def test_an_unconfirmed_measure_is_shown_until_it_is_struck(people_office, fact,
 def test_a_draft_title_warns_of_the_persons_other_printed_title_until_that_is_entered(people_office):
     def draft_title(deed):
         case = people_office.propose_and_appraise("a", deed)
-        Awards(people_office.database).rewrite(case.chain, award_id=FIGHTER)
+        AwardNamesByCaseId(people_office.database).rewrite(case.chain, award_id=FIGHTER)
         return people_office.draft_decision_for(people_office.database.case_queries.get_nomination(case.id))
 
     first = draft_title("a")
@@ -267,7 +267,7 @@ def test_another_deed_of_the_year_stays_in_sight_when_the_records_are_joined(peo
 def test_a_cancelled_award_for_the_deed_is_shown_on_the_persons_and_a_namesakes_case(people_office):
     awarded = people_office.grant_award(people_office.propose_and_appraise("a", "flood"), number=1)
     people_office.cancel(awarded, number=2)
-    Awards(people_office.database).rewrite(awarded.chain, outcome="cancelled_false_declaration")
+    AwardNamesByCaseId(people_office.database).rewrite(awarded.chain, outcome="cancelled_false_declaration")
     assert (
         list_final_check_codes(people_office, people_office.propose("a", "flood", award_id=PRAISE))[0]
         == "repeat.cancelled"
@@ -322,7 +322,7 @@ def test_verify_reports_the_awards_that_a_release_made_without_these_warnings(pe
 
 @pytest.mark.parametrize("is_released", [False, True])
 def test_a_correction_to_a_colleagues_name_is_noted_or_reported(sqlite_database, as_released, is_released):
-    awards = Awards(sqlite_database)
+    awards = AwardNamesByCaseId(sqlite_database)
     colleague = "Trần Văn Năm"
     case = awards.propose(subject_name="Trần Văn Nam")
     awards.propose("n2", subject_id="colleague", subject_name=colleague)

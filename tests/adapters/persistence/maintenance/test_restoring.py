@@ -35,7 +35,7 @@ def stores(postgres_server: str) -> Iterator[Stores]:
         with Database.connect(owners) as database:
             database.migrate()
             database.cases.record_round(samples.build_open_round_step(2024))
-        yield Stores({"register": owners}, documents=None)
+        yield Stores({"register": owners}, documents_dir=None)
 
 
 def take_backup_in(stores: Stores, folder: Path) -> Path:
@@ -45,14 +45,14 @@ def take_backup_in(stores: Stores, folder: Path) -> Path:
 
 
 def enter_more(stores: Stores) -> str:
-    with Database.connect(stores.databases["register"]) as database:
+    with Database.connect(stores.database_urls["register"]) as database:
         database.cases.record_round(samples.build_open_round_step(2025))
-    return describe_act_count_and_last_time(stores.databases["register"])
+    return describe_act_count_and_last_time(stores.database_urls["register"])
 
 
 def test_the_replaced_data_is_saved_and_can_be_restored(stores, tmp_path, capsys):
-    url = stores.databases["register"]
-    before = describe_act_count_and_last_time(stores.databases["register"])
+    url = stores.database_urls["register"]
+    before = describe_act_count_and_last_time(stores.database_urls["register"])
     taken = take_backup_in(stores, tmp_path)
     after = enter_more(stores)
     assert restore_backup(stores, taken) == 0
@@ -65,7 +65,7 @@ def test_the_replaced_data_is_saved_and_can_be_restored(stores, tmp_path, capsys
 
 def test_new_entries_after_a_restore_get_positions_beyond_the_lost_ones(stores, tmp_path):
     def last_told() -> int:
-        with Database.connect(stores.databases["register"]) as database:
+        with Database.connect(stores.database_urls["register"]) as database:
             return database.audit_order.get_last_public_position()
 
     taken = take_backup_in(stores, tmp_path)
@@ -82,12 +82,12 @@ def test_a_backup_that_was_cut_off_changes_nothing(stores, tmp_path):
     after = enter_more(stores)
     with pytest.raises(CannotStart, match="end of file"):
         restore_backup(stores, dump.parent)
-    assert describe_act_count_and_last_time(stores.databases["register"]) == after
+    assert describe_act_count_and_last_time(stores.database_urls["register"]) == after
 
 
 def test_nothing_is_put_back_under_a_service_in_a_role_of_its_own(stores, postgres_server, tmp_path):
     taken = take_backup_in(stores, tmp_path)
-    name = make_url(stores.databases["register"]).database
+    name = make_url(stores.database_urls["register"]).database
     with psycopg.connect(f"{postgres_server}/{name}"), pytest.raises(CannotStart, match="1 connections still use"):
         restore_backup(stores, taken)
 
@@ -105,16 +105,16 @@ def run_as_superuser(server: str, database: str, statement: str) -> None:
 
 
 def test_a_lost_database_is_created_or_the_operator_is_told_how(stores, postgres_server, tmp_path, capsys):
-    url = make_url(stores.databases["register"])
+    url = make_url(stores.database_urls["register"])
     taken = take_backup_in(stores, tmp_path)
-    before = describe_act_count_and_last_time(stores.databases["register"])
+    before = describe_act_count_and_last_time(stores.database_urls["register"])
     run_as_superuser(postgres_server, "postgres", f"DROP DATABASE {url.database} WITH (FORCE)")
     run_as_superuser(postgres_server, "postgres", f"ALTER ROLE {url.username} NOCREATEDB")
     with pytest.raises(CannotStart, match="ALTER ROLE") as refusal:
         restore_backup(stores, taken)
     run_as_superuser(postgres_server, "postgres", str(refusal.value).rpartition(": ")[2])
     assert restore_backup(stores, taken) == 0
-    assert describe_act_count_and_last_time(stores.databases["register"]) == before
+    assert describe_act_count_and_last_time(stores.database_urls["register"]) == before
     assert "Replaces a missing database" in capsys.readouterr().out
 
 
@@ -125,7 +125,7 @@ def put_program_first(folder: Path, name: str, script: str, monkeypatch: pytest.
 
 
 def test_a_database_that_cannot_be_dumped_is_replaced_only_on_request(stores, tmp_path, monkeypatch, capsys):
-    url = stores.databases["register"]
+    url = stores.database_urls["register"]
     taken = take_backup_in(stores, tmp_path)
     before = describe_act_count_and_last_time(url)
     after = enter_more(stores)

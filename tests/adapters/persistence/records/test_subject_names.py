@@ -12,7 +12,7 @@ from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.rules.award_rules import SubjectKind
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.samples import NOW
-from tests.adapters.persistence.wrong_data import PERSON_ID, Awards
+from tests.adapters.persistence.wrong_data import PERSON_ID, AwardNamesByCaseId
 from tests.factories.blanks import MERIT
 from tests.support.invariants import list_violations
 
@@ -23,7 +23,7 @@ OTHER = "Hà Thị Sáu"
 
 @pytest.fixture
 def awards(database):
-    return Awards(database)
+    return AwardNamesByCaseId(database)
 
 
 def summarise_violations(awards):

@@ -36,7 +36,7 @@ def verify_case(file: Path, log_keys: Sequence[str], language: Language) -> int:
         return print_error(say("case_file.unreadable", file=file))
 
     lines = [*_format_audit_entries(report, wording, language)]
-    lines += [f"✗ {say(f'case_file.fault.{fault.code}', **fault.facts)}" for fault in report.faults]
+    lines += [f"✗ {say(f'case_file.fault.{error.code}', **error.facts)}" for error in report.faults]
     if not verifiers:
         lines.append(say("case_file.own_key", key=report.key))
     lines.append(say("case_file.fails" if report.faults else "case_file.holds"))
@@ -53,7 +53,7 @@ def _format_audit_entries(report: CaseFileReport, wording: Wording, language: La
         reason = " ".join(str(fields.get("reason") or "").split())
         reason_suffix = f": {reason}" if reason else ""
         actor_name = fields.get("account_name") or fields["account_id"]
-        facts = fields.get("facts")
-        if fields["tag"] in OFFICE_ENTRY_TAGS and isinstance(facts, dict):
-            act_label += f" ({wording.get_label(language, 'fact', 'signer')}: {facts.get('signer', '')})"
+        details = fields.get("facts")
+        if fields["tag"] in OFFICE_ENTRY_TAGS and isinstance(details, dict):
+            act_label += f" ({wording.get_label(language, 'fact', 'signer')}: {details.get('signer', '')})"
         yield f"{position:>9}  {entry.at.astimezone(HANOI):%d/%m/%Y %H:%M}  {actor_name}: {act_label}{reason_suffix}"

@@ -28,26 +28,26 @@ class CountPrinter:
         self._wording = load_wording_with_awards(language, RulePacks.load().list_source_packs())
         self._language = language
 
-    def format_message(self, key: str, **facts: object) -> str:
-        return self._wording.format_message(self._language, f"count.{key}", **facts)
+    def format_message(self, key: str, **params: object) -> str:
+        return self._wording.format_message(self._language, f"count.{key}", **params)
 
-    def format_report(self, published: PublishedCount, recount: CountVerification) -> Iterator[str]:
+    def format_report(self, published_count: PublishedCount, recount: CountVerification) -> Iterator[str]:
         """Yield the report's lines: the ballot, then each check and whether it passed."""
-        ballot = published.ballot
+        ballot = published_count.ballot
         yield self.format_message("of", ballot=ballot.id, title=ballot.title)
         yield self.format_message(
             "electorate",
             electorate=ballot.electorate,
             roll=len(ballot.roll),
-            papers=len(published.papers),
-            opinions=len(published.opinions),
+            papers=len(published_count.papers),
+            opinions=len(published_count.opinions),
         )
 
         for finding in recount.findings:
             yield f"{_format_check_mark(finding.holds)} {format_count_check_result(self._wording, self._language, finding)}"
-        for line in ballot.rules:
-            if line.rule.quota is not None:
-                yield f"  {self.format_message('quota', award=line.award_id, quota=line.rule.quota)}"
+        for award_rule in ballot.rules:
+            if award_rule.rule.quota is not None:
+                yield f"  {self.format_message('quota', award=award_rule.award_id, quota=award_rule.rule.quota)}"
         for candidate_recount in recount.lines:
             text = format_candidate_recount(self._wording, self._language, ballot, candidate_recount)
             yield f"{_format_check_mark(candidate_recount.holds)} {text}"

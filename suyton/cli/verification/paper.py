@@ -44,8 +44,8 @@ def verify_paper(file: Path, log_keys: Sequence[str], witness_keys: Sequence[str
 
 
 def _print_log_entry(wording: Wording, language: Language, entry: LoggedEntry) -> None:
-    place = wording.format_message(language, "page.verify.log_place", place=entry.place, at=entry.at)
-    lines = [f"✓ {place} ({entry.log})"]
+    position_text = wording.format_message(language, "page.verify.log_place", place=entry.place, at=entry.at)
+    lines = [f"✓ {position_text} ({entry.log})"]
     for witness, at in entry.seen.items():
         lines.append(f"✓ {wording.format_message(language, 'page.verify.log_seen', witness=witness, at=at)}")
     if not entry.seen:
