@@ -120,7 +120,10 @@ def test_letters_are_filed_by_the_division_that_drafts_them_where_it_is_known():
         ),
         OFFICE_FILE,
     )
-    assert (OFFICE_FILE.standing.filing_note, other.standing.filing_note) == ("Lưu: VT, TĐKT", "Lưu: VT")  # filed with
+    assert (OFFICE_FILE.standing_body.filing_note, other.standing_body.filing_note) == (
+        "Lưu: VT, TĐKT",
+        "Lưu: VT",
+    )  # filed with
 
 
 def test_units_are_listed_before_people():

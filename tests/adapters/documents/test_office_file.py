@@ -42,7 +42,7 @@ def test_every_basis_says_where_it_was_read_and_one_of_each_is_named_on_every_da
 
 
 def test_only_the_legal_bases_of_october_2026_are_unconfirmed():
-    unconfirmed_bases = [basis for basis in read_office_file("bac-kan").bases if not basis.confirmed]
+    unconfirmed_bases = [basis for basis in read_office_file("bac-kan").legal_bases if not basis.confirmed]
     assert {basis.valid_from for basis in unconfirmed_bases} == {date(2026, 10, 1)}
     texts = " ".join(basis.text for basis in unconfirmed_bases)
     assert all(
@@ -52,7 +52,7 @@ def test_only_the_legal_bases_of_october_2026_are_unconfirmed():
 
 @each_province
 def test_circular_25_is_cited_as_of_1_october_2026_and_unconfirmed(province):
-    (circular,) = [basis for basis in read_office_file(province).bases if "25/2026/TT-BNV" in basis.text]
+    (circular,) = [basis for basis in read_office_file(province).legal_bases if "25/2026/TT-BNV" in basis.text]
     assert "25/2026/TT-BNV ngày 01 tháng 10 năm 2026" in circular.text
     assert not circular.confirmed
 
@@ -61,7 +61,7 @@ def test_a_basis_of_a_provinces_own_without_a_source_counts_as_unconfirmed(tmp_p
     lines = SHIPPED_OFFICE_FILE.splitlines(keepends=True)
     remaining = [line for line in lines if not line.startswith(("source =", "confirmed ="))]
     write_own_office_file(tmp_path, "".join(remaining))
-    assert not any(basis.confirmed or basis.source for basis in read_office_file("bac-kan", tmp_path).bases)
+    assert not any(basis.confirmed or basis.source for basis in read_office_file("bac-kan", tmp_path).legal_bases)
 
 
 def test_a_provinces_own_office_comes_before_ours(tmp_path):
@@ -111,7 +111,7 @@ def test_a_province_that_begins_heads_its_papers_by_its_own_names(tmp_path):
         council_id="hd",
     )
     undivided = replace(model.standing_body, division="")
-    assert build_default_issuing_office(of_its_own, model) == replace(model, standing=undivided)
+    assert build_default_issuing_office(of_its_own, model) == replace(model, standing_body=undivided)
     new = Province(
         id="hue",
         name="Thành phố Huế",
@@ -194,7 +194,7 @@ def test_only_overrides_are_stored_so_that_the_rest_follows_the_file():
         # In English: pursuant to X
         (OwnOffice(bases=(OwnBasis("Căn cứ X", date(2025, 1, 1), date(2024, 1, 1)),)), PeriodReversed, ""),
         (
-            OwnOffice(left_out=tuple(basis.text for basis in read_office_file("bac-kan").bases)),
+            OwnOffice(left_out=tuple(basis.text for basis in read_office_file("bac-kan").legal_bases)),
             BasesMissing,
             "left_out",
         ),
