@@ -58,7 +58,7 @@ def list_invitations(ctx: PasskeyConfirmed, of: str = "") -> Response:
 @router.get("/letters")
 def show_invitation_letters(ctx: PasskeyConfirmed) -> Response:
     live_invitations = [invitation for invitation in _list_pending_invitations(ctx) if invitation.is_unexpired(ctx)]
-    return ctx.render_page("people/letters.html", live=live_invitations, body=_get_standing_body_name(ctx))
+    return ctx.render_page("people/invitation_letters.html", live=live_invitations, body=_get_standing_body_name(ctx))
 
 
 @router.post("/renewal")

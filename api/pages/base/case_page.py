@@ -18,7 +18,7 @@ class StepStatus(StrEnum):
 
 @dataclass(frozen=True)
 class ProgressStep:
-    """One step of a case's progress, rendered by `parts/case.html`."""
+    """One step of a case's progress, rendered by `parts/case_parts.html`."""
 
     name: str
     standing: StepStatus

@@ -21,7 +21,7 @@ FIRST_UNAVAILABLE_STATUS = 429
 def render_error_page(request: Request, status: int, title: str, sentence: str, seconds: str = "") -> Response:
     ctx = PageContext(request, get_app_container(request), get_request_language(request), datetime.now(UTC))
     if status >= FIRST_UNAVAILABLE_STATUS:
-        response = ctx.render_page("error_away.html", title=title, sentence=sentence, seconds=seconds)
+        response = ctx.render_page("error_unavailable.html", title=title, sentence=sentence, seconds=seconds)
     else:
         ctx = build_page_context(request)
         # The user may not be allowed to read the case in the URL, so reveal nothing about it.

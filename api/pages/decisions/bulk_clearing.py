@@ -50,7 +50,7 @@ def _render_drafts_to_clear(ctx: PageContext, results: ClearingResults) -> Respo
         drafts.append(draft)
 
     return ctx.render_page(
-        "decision/clearances.html",
+        "decision/bulk_clearing.html",
         drafts=drafts,
         briefings=load_briefings(container.database, container.rulebooks, ctx.reader, drafts),
         warnings_by_id=warnings_by_id,

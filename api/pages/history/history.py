@@ -55,7 +55,7 @@ def show_audit_log(ctx: SignedIn, q: str = "", cursor: str = "") -> Response:
     if question := _read_question(params, q):
         search = resolve_search(ctx, question)
         if isinstance(search, DeclinedSearch):
-            return ctx.render_page("history_declined.html", question=question, search=search)
+            return ctx.render_page("history_negated_search.html", question=question, search=search)
         return RedirectResponse(search.url, 303)
     if params.get("ask") in tuple(Topic):
         return _render_topic(ctx, Topic(params["ask"]))

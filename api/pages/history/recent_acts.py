@@ -43,7 +43,7 @@ def show_recent_acts(ctx: SignedIn) -> Response:
     rows = [RecentActRow(tuple(row_acts)) for _, row_acts in groupby(recent_acts, get_row_key)]
     chains = {act.line.entry.chain for act in recent_acts}
     return ctx.render_page(
-        "recent.html",
+        "recent_acts.html",
         days=[(day, tuple(day_rows)) for day, day_rows in groupby(rows, lambda row: row.day)],
         called=CaseTitles(ctx, ctx.visibility, chains),
     )

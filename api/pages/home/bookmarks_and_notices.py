@@ -18,7 +18,7 @@ MAX_BOOKMARK_NAME_LENGTH = 80
 
 @router.get("/links")
 def list_bookmarks(ctx: SignedIn) -> Response:
-    return ctx.render_page("links.html", kept=ctx.counted_bookmarks)
+    return ctx.render_page("bookmarks.html", kept=ctx.counted_bookmarks)
 
 
 @router.post("/links")

@@ -27,7 +27,7 @@ def show_home(ctx: SignedIn) -> Response:
 
 
 def _render_home_without_role(ctx: PageContext) -> Response:
-    return ctx.render_page("home/nobody.html") if ctx.name_lookup.provinces_by_id else render_new_province_form(ctx)
+    return ctx.render_page("home/no_role.html") if ctx.name_lookup.provinces_by_id else render_new_province_form(ctx)
 
 
 _HOME_RENDERERS: Mapping[Role, Callable[[PageContext], Response]] = {

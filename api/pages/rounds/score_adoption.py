@@ -204,7 +204,7 @@ def _render_wall(ctx: PageContext, round_: BlocRound, grid: ScoreGrid) -> Respon
             tuple(replace(row, cells=tuple(map(show_typed, row.cells))) for row in grid.rows),
         )
     return ctx.render_page(
-        "round/wall.html", round=round_, grid=grid, is_draft=draft is not None, refresh=PROJECTOR_REFRESH_SECONDS
+        "round/projector.html", round=round_, grid=grid, is_draft=draft is not None, refresh=PROJECTOR_REFRESH_SECONDS
     )
 
 

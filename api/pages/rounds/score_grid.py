@@ -162,7 +162,7 @@ def show_cross_check_assignments(round_id: str, ctx: SignedIn) -> Response:
     round_ = ctx.get_visible_round(round_id)
     head = rounds.build_round_header_variables(ctx, round_)
     return ctx.render_page(
-        "round/checks.html",
+        "round/cross_check_assignment.html",
         **head,
         checks=suggest_cross_checkers(round_),
         assigning=RoundAct.ASSIGN_CHECKS in head["acts"],

@@ -70,7 +70,7 @@ def show_sitting_history(sitting_id: str, ctx: SignedInAsOfDay) -> Response:
 def show_projector_view(sitting_id: str, ctx: SignedIn) -> Response:
     sitting = ctx.get_visible_sitting(sitting_id)
     return ctx.render_page(
-        "sitting/wall.html",
+        "sitting/projector.html",
         **build_voting_template_context(ctx, sitting),
         refresh=REFRESH_SECONDS if not sitting.is_closed else 0,
     )

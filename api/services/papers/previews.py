@@ -10,7 +10,7 @@ from suyton.adapters.documents.page_images import PageText, extract_page_texts, 
 
 @dataclass(frozen=True)
 class PdfPreview:
-    """A preview for ``parts/paper.html``. ``address`` is the PDF's URL; add ``?page=1`` for a page image."""
+    """A preview for ``parts/pdf_preview.html``. ``address`` is the PDF's URL; add ``?page=1`` for a page image."""
 
     address: str
     pages: tuple[PageText, ...]
