@@ -86,8 +86,8 @@ def _took(database: Database, work: Callable[[], object], times: int = TIMES) ->
 
 
 def _newest(database: Database, on: date | None, **query: Any) -> None:
-    database.case_queries.list_nomination_rows(NominationFilter(on=on, **query), limit=100)
-    database.case_queries.count_cases_by_facet(NominationFilter(on=on, **query), Facet.AWARD)
+    database.case_queries.list_nomination_rows(NominationFilter(as_of=on, **query), limit=100)
+    database.case_queries.count_cases_by_facet(NominationFilter(as_of=on, **query), Facet.AWARD)
 
 
 ASKED: Mapping[str, Callable[[Database, date | None], object]] = {
@@ -96,7 +96,7 @@ ASKED: Mapping[str, Callable[[Database, date | None], object]] = {
     "one unit": partial(_newest, unit_id="xa-007"),
     "one bloc and year": partial(_newest, bloc_id="vhxh", year=2020),
     "statistics": lambda database, on: database.case_queries.compute_statistics(
-        NominationFilter(on=on), end_of_day(on or LAST)
+        NominationFilter(as_of=on), end_of_day(on or LAST)
     ),
     "decisions": lambda database, on: database.case_queries.with_past_day(on).list_decision_rows(DecisionFilter()),
 }

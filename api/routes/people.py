@@ -205,7 +205,7 @@ def build_audit_filter(
     if not nomination_id and request.query_params.keys() - NOT_FILTERS == {"nomination_id"}:
         raise build_validation_error(EMPTY_ID_MESSAGE, "query", "nomination_id")
     filters = HistoryFilter(
-        noun=noun,
+        case_type=noun,
         unit_id=unit_id,
         bloc_id=bloc_id,
         award_id=award_id,

@@ -101,11 +101,11 @@ async def test_deeds_take_one_query_and_are_found_only_for_those_who_may_read_th
     queries = service.database.case_queries
 
     with capture_statements(service.database.engine) as statements:
-        deeds = queries.find_deeds("nomination", ids, Visibility(everything=False, unit_ids=(UNIT,)))
+        deeds = queries.find_deeds("nomination", ids, Visibility(reads_everything=False, unit_ids=(UNIT,)))
 
     assert set(deeds) == set(ids)
     assert len([statement for statement in statements if "nominations.is_school_year" in statement]) == 1
-    assert queries.find_deeds("nomination", ids, Visibility(everything=False, unit_ids=("so-giao-duc",))) == {}
+    assert queries.find_deeds("nomination", ids, Visibility(reads_everything=False, unit_ids=("so-giao-duc",))) == {}
 
 
 @pytest.mark.parametrize(("year_under_review", "is_shown"), [(2023, False), (2024, True)])

@@ -58,7 +58,7 @@ async def test_a_decision_belongs_to_the_year_of_its_number(time_skipping, sqlit
         [honour] = sqlite_database.subject_records.record(case.honoured_id).honours
         assert (honour.year, honour.decided_on) == (case.year, new_year)
         counted = [
-            queries.count_by_report_category(NominationFilter(decided=get_reporting_period(year)))
+            queries.count_by_report_category(NominationFilter(decided_between=get_reporting_period(year)))
             for year in (new_years_eve.year, new_year.year)
         ]
         assert [sum(counts.values()) for counts in counted] == [0, 1]

@@ -19,10 +19,10 @@ def find_procedure_departures(
     visibility = filters.visible_to
     if not visibility.is_provincial_staff:
         raise NotAuthorised(act="read_exceptions", roles=", ".join(CENTRAL_ROLES))
-    if not visibility.everything:  # leave out what the reader sees through a unit of another province
+    if not visibility.reads_everything:  # leave out what the reader sees through a unit of another province
         unit_ids = tuple(sorted(database.case_queries.list_unit_ids(visibility.province_ids)))
         visibility = Visibility(
-            everything=False, unit_ids=unit_ids, province_ids=visibility.province_ids, reader=visibility.reader
+            reads_everything=False, unit_ids=unit_ids, province_ids=visibility.province_ids, reader=visibility.reader
         )
     return database.exceptions.find_procedure_departures(
         replace(filters, visible_to=visibility), kinds, load_legal_procedures()

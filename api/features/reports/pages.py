@@ -122,8 +122,8 @@ def show_timeliness_report(ctx: SignedIn, year: str = "") -> Response:
 
 def _load_filtered_statistics(ctx: PageContext) -> tuple[NominationFilter, Figures]:
     filters = ctx.parse_nomination_filter(ctx.query_params)
-    ctx.past_day = filters.on
-    if not filters.year and not filters.on:
+    ctx.past_day = filters.as_of
+    if not filters.year and not filters.as_of:
         years_with_cases = ctx.container.case_queries.get_visible_year_range(ctx.visibility)
         filters = replace(filters, year=ctx.year if ctx.year in years_with_cases else 0)
 

@@ -38,7 +38,7 @@ def get_statistics(
     Without a year, awards are those of the first open year that has any, or else of the latest that has any.
     """
     query = NominationFilter(
-        bloc_id=bloc_id, unit_id=unit_id, award_id=award_id, year=year, visible_to=visibility, on=on
+        bloc_id=bloc_id, unit_id=unit_id, award_id=award_id, year=year, visible_to=visibility, as_of=on
     )
     at = end_of_day(on) if on else datetime.now(UTC)
     today = to_local_date(at)

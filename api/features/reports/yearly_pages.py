@@ -85,7 +85,7 @@ def _compute_yearly_table(ctx: PageContext, code: str) -> FilledTable:
             province, table, year, Counter(map(classify_movement, list_movements_launched_in(ctx, year)))
         )
     honours_filter = NominationFilter(
-        stages=HONOURED_STAGES, decided=get_reporting_period(year), visible_to=ctx.visibility
+        stages=HONOURED_STAGES, decided_between=get_reporting_period(year), visible_to=ctx.visibility
     )
     return FilledTable(province, table, year, ctx.container.case_queries.count_by_report_category(honours_filter))
 

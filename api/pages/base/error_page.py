@@ -12,7 +12,7 @@ from api.pages.base.context import PageContext, build_page_context
 from api.schemas.fields import MAX_SEARCH_LENGTH
 from api.web.auth.identity import get_request_language
 from api.web.container import get_app_container
-from suyton.adapters.persistence.queries.search import Found
+from suyton.adapters.persistence.queries.search import SearchResult
 
 FIRST_UNAVAILABLE_STATUS = 429
 """From this HTTP status on, the service is busy or unavailable: the page makes no queries."""
@@ -38,7 +38,7 @@ MAX_SUGGESTIONS = 5
 """The most searches tried, each with one more trailing word dropped, and the most results."""
 
 
-def suggest_pages_after_404(ctx: PageContext, status: int) -> tuple[Found, ...]:
+def suggest_pages_after_404(ctx: PageContext, status: int) -> tuple[SearchResult, ...]:
     """Search for the words of the unknown path after the first, dropping words from the end until something matches."""
     if status != 404 or not ctx.is_signed_in:
         return ()

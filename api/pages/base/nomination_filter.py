@@ -65,17 +65,19 @@ def parse_nomination_filter(
         kind=find_choice(CommendationKind, params.get("kind")),
         subject_kind=find_choice(SubjectKind, params.get("subject_kind")),
         occupation=find_choice(Occupation, params.get("occupation")),
-        counted=(report_cell.row, report_cell.column) if report_cell else (),
-        decided=get_reporting_period(report_cell.year) if report_cell else parse_period(params.get("decided", "")),
+        report_rows=(report_cell.row, report_cell.column) if report_cell else (),
+        decided_between=get_reporting_period(report_cell.year)
+        if report_cell
+        else parse_period(params.get("decided", "")),
         text=params.get("text", "")[:MAX_SEARCH_LENGTH],
         is_open=quick_filter in {"open", "late"},
-        late=min(as_of, due_before or as_of) if quick_filter == "late" else due_before,
+        due_before=min(as_of, due_before or as_of) if quick_filter == "late" else due_before,
         due_from=due_from,
-        awaits=(actor, now) if quick_filter == "mine" and not past_day else None,
+        awaited_actor_and_time=(actor, now) if quick_filter == "mine" and not past_day else None,
         officer=build_officer_filter(officer_choice, actor, now, visibility),
         visible_to=visibility,
         units=names.unit_histories,
-        on=past_day,
+        as_of=past_day,
         is_credited=params.get("credited") == "yes",
     )
 

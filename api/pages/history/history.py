@@ -84,7 +84,7 @@ def _render_audit_entries(ctx: PageContext, cursor: str) -> Response:
         shown_entries += summary.entries
 
     broken_hashes = {entry.hash for entry in page.items if not has_valid_entry_hash(entry)}
-    folds_votes = not (filters.tag or filters.tags or filters.account_id or filters.person)
+    folds_votes = not (filters.tag or filters.tags or filters.account_id or filters.person_name)
     return ctx.render_page(
         "history.html",
         history=page,

@@ -40,13 +40,13 @@ def list_nominations(ctx: SignedIn, cursor: str = "") -> Response:
     queries = ctx.container.case_queries
     filters = ctx.parse_nomination_filter(params)
     order = parse_sort_order(params, CaseOrder.NEWEST)
-    ctx.past_day = filters.on
+    ctx.past_day = filters.as_of
 
     counts_by_award = queries.count_cases_by_facet(filters, Facet.AWARD)
     cases = _load_nomination_page(ctx, filters, order, cursor, PAGE_SIZE)
     case_ids = tuple(case.id for case in cases.items)
     shows_prizes = (
-        bool(case_ids and (filters.year or filters.decided)) and filters.stages == STAGES_BY_STATION["honoured"]
+        bool(case_ids and (filters.year or filters.decided_between)) and filters.stages == STAGES_BY_STATION["honoured"]
     )
     return ctx.render_page(
         "nomination/list.html",
@@ -67,7 +67,7 @@ def _load_nomination_page(
     ctx: PageContext, filters: NominationFilter, order: SortOrder, cursor: str, limit: int
 ) -> Page[CaseIndexRow]:
     page = _load_rows_urgent_first(ctx, filters, order, cursor, limit)
-    if filters.on:
+    if filters.as_of:
         return page
     return Page(ctx.container.case_queries.add_list_deadlines(page.items, ctx.visibility), page.next_cursor)
 
@@ -148,7 +148,7 @@ def export_nominations(kind: FileKind, ctx: SignedIn) -> Response:
     order = parse_sort_order(ctx.query_params, CaseOrder.NEWEST)
     pages = iterate_pages(lambda cursor: _load_nomination_page(ctx, filters, order, cursor, 1000))
     rows = truncate_export(ctx, (row for page in pages for row in _build_export_rows(ctx, page)))
-    return export_rows_as_file(ctx, kind, f"de-nghi-{filters.on or ctx.today:%Y-%m-%d}", EXPORT_COLUMNS, rows)
+    return export_rows_as_file(ctx, kind, f"de-nghi-{filters.as_of or ctx.today:%Y-%m-%d}", EXPORT_COLUMNS, rows)
 
 
 EXPORT_COLUMNS = ("honoured", "unit", "award", "year", "stage", "since", "until", "number", "achievement")

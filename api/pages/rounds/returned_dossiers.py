@@ -19,7 +19,7 @@ from suyton.domain.round.state import BlocRound
 
 
 def list_round_nominations(ctx: PageContext, round_: BlocRound) -> tuple[Nomination, ...]:
-    filters = NominationFilter(round_id=round_.id, on=ctx.past_day)
+    filters = NominationFilter(round_id=round_.id, as_of=ctx.past_day)
     return tuple(iterate_all_items(partial(ctx.queries_as_of_day.list_nominations, filters)))
 
 

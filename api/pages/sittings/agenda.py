@@ -67,7 +67,7 @@ def list_agenda_rule_conflicts(
 
 
 def _build_awaiting_council_filter(ctx: PageContext) -> NominationFilter:
-    return NominationFilter(stages=(NominationStage.AWAITING_COUNCIL,), is_free=True, visible_to=ctx.visibility)
+    return NominationFilter(stages=(NominationStage.AWAITING_COUNCIL,), is_not_held=True, visible_to=ctx.visibility)
 
 
 def list_awaiting_council(ctx: PageContext, selected_ids: tuple[str, ...] = ()) -> tuple[Nomination, ...]:

@@ -27,7 +27,7 @@ def list_permanent_dossiers(database: Database, rulebooks: Rulebooks, province_i
     visibility = queries.get_provincial_staff_visibility(province_id)
     decision_filter = DecisionFilter(stage=DecisionStage.ISSUED, dated_in=year, visible_to=visibility)
     nomination_filter = NominationFilter(
-        stages=ONCE_GRANTED_STAGES, decided=(date(year, 1, 1), date(year, 12, 31)), visible_to=visibility
+        stages=ONCE_GRANTED_STAGES, decided_between=(date(year, 1, 1), date(year, 12, 31)), visible_to=visibility
     )
 
     decisions = iterate_all_items(partial(queries.list_decisions, filters=decision_filter))

@@ -67,11 +67,11 @@ def test_special_sql_characters_are_matched_literally(sample_database, typed):
 
 
 def test_visibility_limits_what_is_read(sample_database):
-    assert list_unit_ids(sample_database, visible_to=Visibility(everything=False)) == []
-    assert list_unit_ids(sample_database, visible_to=Visibility(everything=False, unit_ids=("u1",))) == ["u1"]
-    visibility = Visibility(everything=False, unit_ids=("u8",), round_ids=("2023.vhxh",))
+    assert list_unit_ids(sample_database, visible_to=Visibility(reads_everything=False)) == []
+    assert list_unit_ids(sample_database, visible_to=Visibility(reads_everything=False, unit_ids=("u1",))) == ["u1"]
+    visibility = Visibility(reads_everything=False, unit_ids=("u8",), round_ids=("2023.vhxh",))
     assert list_unit_ids(sample_database, visible_to=visibility) == ["u8", *(f"u{number}" for number in range(7))]
-    assert len(list_unit_ids(sample_database, visible_to=Visibility(everything=True))) == 10
+    assert len(list_unit_ids(sample_database, visible_to=Visibility(reads_everything=True))) == 10
 
 
 @pytest.mark.parametrize("limit", [1, 3, 10, 11])
@@ -114,8 +114,8 @@ def test_history_is_filtered_by_each_field(sample_database):
     assert _list_keys(sample_database, stage="withdrawn") == [("u3", "out")]
     assert len(_list_keys(sample_database, bloc_id="kinh-te")) == 6
     assert len(_list_keys(sample_database, award_id=samples.FLAG)) == 11
-    assert _list_keys(sample_database, noun="round") == []
-    assert len(_list_keys(sample_database, noun="nomination", before=add_to_now(hours=1))) == 10
+    assert _list_keys(sample_database, case_type="round") == []
+    assert len(_list_keys(sample_database, case_type="nomination", before=add_to_now(hours=1))) == 10
     assert _list_keys(sample_database, since=add_to_now(hours=1)) == [("u3", "out")]
     assert _list_keys(sample_database, since=add_to_now(hours=2)) == []
 
@@ -126,11 +126,11 @@ def test_the_history_shows_who_acted_for_whom_on_a_units_cases(database):
         listed = samples.store_nomination(database, NominationStage.AWAITING_DECISION, unit, decision_id=f"d-{unit}")
         draft = samples.build_draft_step((listed,), f"d-{unit}")
         database.cases.record_decision(to_be_signed(database, draft))
-    signed = _list_keys(database, for_another=True, cases_of=("u1", 2023))
+    signed = _list_keys(database, for_another=True, unit_and_year=("u1", 2023))
     assert signed == [(samples.SIGNER.account_id, "d-u1:sign")]
     assert len(_list_keys(database, for_another=True)) == 2
-    assert len(_list_keys(database, cases_of=("u1", 0))) == 4
-    assert _list_keys(database, cases_of=("u1", 2022)) == []
+    assert len(_list_keys(database, unit_and_year=("u1", 0))) == 4
+    assert _list_keys(database, unit_and_year=("u1", 2022)) == []
     assert len(_list_keys(database, role="vice_chairman")) == 4
     tags = ("signer:decision:signed", "standing:decision:drafted")
     filters = HistoryFilter(tags=tags)
@@ -151,7 +151,7 @@ def test_visibility_limits_the_history_too(database):
     samples.move(database, in_other_bloc.state, NominationAct.WITHDRAW, withdrawal)
 
     def list_visible_keys(**scopes):
-        return sorted(key for _, key in _list_keys(database, visible_to=Visibility(everything=False, **scopes)))
+        return sorted(key for _, key in _list_keys(database, visible_to=Visibility(reads_everything=False, **scopes)))
 
     assert list_visible_keys() == []
     assert list_visible_keys(unit_ids=("u2",)) == ["in another bloc", "withdrawn"]
@@ -217,7 +217,7 @@ def test_sittings_and_decisions_are_paged_from_the_latest(database):
         (DecisionFilter(award_id="another_award"), 0),
         (DecisionFilter(stage=DecisionStage.ISSUED), 0),
         (DecisionFilter(year=samples.NOW.year - 1), 0),
-        (DecisionFilter(visible_to=Visibility(everything=False)), 0),
+        (DecisionFilter(visible_to=Visibility(reads_everything=False)), 0),
     ):
         assert len(database.case_queries.list_decisions(filters=filters).items) == there, filters
 

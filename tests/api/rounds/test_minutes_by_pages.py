@@ -95,7 +95,9 @@ async def test_a_winners_task_outlasts_its_deadline_and_makes_no_other_case_over
             update(TaskRow).filter_by(act="propose").values(until=datetime.now(HANOI) - timedelta(days=1))
         )
 
-    assert not own_province.database.case_queries.list_nominations(NominationFilter(late=datetime.now(HANOI))).items
+    assert not own_province.database.case_queries.list_nominations(
+        NominationFilter(due_before=datetime.now(HANOI))
+    ).items
     unit = await own_province.sign_in(UNIT)
     assert [task["act"] for task in await unit.read_list("/tasks")] == ["propose"]
     case = await own_province.propose(UNIT, award_id=MERIT)

@@ -356,7 +356,7 @@ def _count_overdue_by_month(session: Session, filters: NominationFilter, now: da
     """Count the overdue cases by the month of their deadline. The first month includes all earlier ones."""
     months = _list_last_twelve_months(now)
     month_starts = [datetime(month.year, month.month, 1, tzinfo=HANOI) for month in months]
-    overdue_filter = replace(filters, is_open=True, late=now)
+    overdue_filter = replace(filters, is_open=True, due_before=now)
     table = choose_current_or_past_table(overdue_filter)
     is_due_before = partial(match_nominations_due_before, overdue_filter, table)
 
@@ -385,7 +385,7 @@ def _average_days_per_stage(session: Session, filters: NominationFilter) -> Pace
         .order_by(table.proposed_at.desc())
         .limit(MAX_CASES_TIMED)
     )
-    date_conditions = [EntryRow.at <= end_of_day(filters.on)] if filters.on else []
+    date_conditions = [EntryRow.at <= end_of_day(filters.as_of)] if filters.as_of else []
     steps_query = (
         select(EntryRow.chain, EntryRow.stage_to, EntryRow.at)
         .where(EntryRow.chain.in_(latest_chains_query), *date_conditions)

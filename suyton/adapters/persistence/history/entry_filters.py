@@ -44,7 +44,7 @@ class HistoryFilter:
     """Audit log filters; empty fields match all. Times are aware, ``since`` inclusive and ``before`` exclusive."""
 
     chain: str = ""
-    noun: str = ""
+    case_type: str = ""
     unit_id: str = ""
     bloc_id: str = ""
     award_id: str = ""
@@ -61,17 +61,17 @@ class HistoryFilter:
     """The role in which the act was done."""
     for_another: bool = False
     """Only acts on somebody's behalf, as when a vice-chairman signs for the Chairman."""
-    cases_of: tuple[str, int] | None = None
+    unit_and_year: tuple[str, int] | None = None
     """A unit and emulation year (0 for all): acts on its cases and their rounds, sittings and decisions."""
-    to_bring: str = ""
+    missing_paper: str = ""
     """Only dossiers that were returned because this paper was missing."""
-    signatures: bool = False
+    only_signatures: bool = False
     """Only the current signature of each decision. One on paper counts on the paper's date."""
     signer_id: str = ""
     """Only this person's signatures, whoever entered them; with ``for_another``, also those on their behalf."""
-    person: str = ""
-    """Like ``account_id`` or, with ``signatures``, like ``signer_id``, for all accounts with this name."""
-    honoured: str = ""
+    person_name: str = ""
+    """Like ``account_id`` or, with ``only_signatures``, like ``signer_id``, for all accounts with this name."""
+    honoured_name: str = ""
     """Only acts on the cases of whoever is honoured under this name."""
     award_year: int = 0
     """Only acts on that year's cases, whenever they were done, and that year's acts that belong to no case."""
@@ -86,14 +86,14 @@ def build_audit_filter_conditions(filters: HistoryFilter) -> list[ColumnElement[
     """Build the conditions of an audit log filter, including the reader's visibility."""
     values_by_column = {
         EntryRow.chain: filters.chain,
-        EntryRow.noun: filters.noun,
+        EntryRow.noun: filters.case_type,
         EntryRow.unit_id: filters.unit_id,
         EntryRow.bloc_id: filters.bloc_id,
         EntryRow.award_id: filters.award_id,
         EntryRow.stage_to: filters.stage,
         EntryRow.account_id: filters.account_id,
         EntryRow.tag: filters.tag,
-        EntryRow.role: "" if filters.signatures else filters.role,
+        EntryRow.role: "" if filters.only_signatures else filters.role,
     }
     conditions: list[ColumnElement[bool]] = [column == value for column, value in values_by_column.items() if value]
 
@@ -101,35 +101,35 @@ def build_audit_filter_conditions(filters: HistoryFilter) -> list[ColumnElement[
         conditions.append(EntryRow.tag.in_(filters.tags))
     if filters.except_tags:
         conditions.append(EntryRow.tag.not_in(filters.except_tags))
-    if missing_paper := filters.to_bring:
+    if missing_paper := filters.missing_paper:
         paper_list = literal(", ") + MISSING_PAPERS + literal(", ")
         conditions.append(paper_list.contains(f", {missing_paper}, ", autoescape=True))
         conditions.append(build_unredacted_condition(filters.visible_to or EVERYTHING))
     if filters.for_another:
         conditions.append(literal_column(ON_BEHALF_OF_ANOTHER))
 
-    is_about_cases = bool(filters.cases_of or filters.honoured)
+    is_about_cases = bool(filters.unit_and_year or filters.honoured_name)
     if is_about_cases:
         conditions.extend(_build_case_entry_conditions(filters))
     if filters.award_year:
         conditions.append(or_(*list_award_year_conditions(filters.award_year)))
-    if filters.signatures or filters.signer_id:
+    if filters.only_signatures or filters.signer_id:
         conditions.extend(_build_signature_conditions(filters))
     else:
         conditions.extend(_build_author_and_period_conditions(filters))
 
     visibility = filters.visible_to
-    if visibility is not None and not (visibility.everything or (filters.chain and filters.is_chain_readable)):
+    if visibility is not None and not (visibility.reads_everything or (filters.chain and filters.is_chain_readable)):
         conditions.append(build_visible_entry_condition(visibility, include_issued=is_about_cases))
-    if visibility is not None and not visibility.everything and (filters.account_id or filters.person):
+    if visibility is not None and not visibility.reads_everything and (filters.account_id or filters.person_name):
         # A search by person must not reveal who reviewed a draft.
         conditions.append(or_(EntryRow.tag != CLEARED, EntryRow.chain.in_(select_provincial_chains(visibility))))
     return conditions
 
 
 def _build_author_and_period_conditions(filters: HistoryFilter) -> Iterator[ColumnElement[bool]]:
-    if filters.person:
-        yield EntryRow.account_id.in_(_select_accounts_named(filters.person))
+    if filters.person_name:
+        yield EntryRow.account_id.in_(_select_accounts_named(filters.person_name))
     if filters.since:
         yield EntryRow.at >= filters.since
     if filters.before:
@@ -196,10 +196,10 @@ def _build_signature_conditions(filters: HistoryFilter) -> list[ColumnElement[bo
     person_columns = (SIGNER_ID, EntryRow.on_behalf_of) if filters.for_another else (SIGNER_ID,)
     if filters.signer_id:
         conditions.append(or_(*(column == filters.signer_id for column in person_columns)))
-    if filters.role and filters.signatures:  # the entry of a signature on paper has the clerk's role
+    if filters.role and filters.only_signatures:  # the entry of a signature on paper has the clerk's role
         conditions.append(SIGNER_ID.in_(select(AppointmentRow.account_id).where(AppointmentRow.role == filters.role)))
-    if filters.person:
-        conditions.append(or_(*(column.in_(_select_accounts_named(filters.person)) for column in person_columns)))
+    if filters.person_name:
+        conditions.append(or_(*(column.in_(_select_accounts_named(filters.person_name)) for column in person_columns)))
     return conditions
 
 
@@ -212,15 +212,15 @@ def _build_case_entry_conditions(filters: HistoryFilter) -> list[ColumnElement[b
 
     Entries that concern another unit are left out.
     """
-    unit_id, year = filters.cases_of or ("", 0)
+    unit_id, year = filters.unit_and_year or ("", 0)
     columns_and_values = (
         (NominationRow.unit_id, unit_id),
         (NominationRow.year, year),
-        (NominationRow.honoured_name, filters.honoured),
+        (NominationRow.honoured_name, filters.honoured_name),
     )
     case_conditions = [column == value for column, value in columns_and_values if value]
     is_of_unit = EntryRow.unit_id == unit_id
-    if filters.honoured:
+    if filters.honoured_name:
         case_conditions += build_visibility_conditions(filters.visible_to or EVERYTHING)
         is_of_unit = EntryRow.unit_id.in_(select(NominationRow.unit_id).where(*case_conditions))
 
@@ -237,6 +237,6 @@ def _build_case_entry_conditions(filters: HistoryFilter) -> list[ColumnElement[b
         )
     )
     is_of_cases: ColumnElement[bool] = EntryRow.chain.in_(chains_query)
-    if filters.signatures:  # PostgreSQL expects one such entry, and would compare each with every chain in a join
+    if filters.only_signatures:  # PostgreSQL expects one such entry, and would compare each with every chain in a join
         is_of_cases = is_of_cases.is_(true())
     return [is_of_cases, or_(is_of_unit, EntryRow.unit_id.is_(None))]

@@ -87,7 +87,7 @@ def _build_entries_for_reader(
         .where(EntryRow.chain.in_(source_chains), EntryRow.tag.in_(LIST_TAGS_TO_LOAD))
         .order_by(EntryRow.chain, EntryRow.sequence)
     )
-    if not visibility.everything:
+    if not visibility.reads_everything:
         query = query.where(build_visible_entry_condition(visibility, include_issued=True))
 
     entries_by_chain: defaultdict[str, list[Entry]] = defaultdict(list)
@@ -134,10 +134,10 @@ def _redact_entries_for_reader(
         sealed_entry = chained_entry_from_row(row)
         if row.chain in other_province_chains:
             return redact_decision_entry(sealed_entry)
-        is_provincial_reader = visibility.everything or visibility.is_provincial_staff
+        is_provincial_reader = visibility.reads_everything or visibility.is_provincial_staff
         if row.facts.get("fact_kind") == FactKind.DISCIPLINE and not is_provincial_reader:
             return redact_entry_for_other_units(sealed_entry)  # A unit sees discipline on the subject's record instead.
-        if row.noun != "nomination" or visibility.everything:
+        if row.noun != "nomination" or visibility.reads_everything:
             return sealed_entry
         if row.unit_id not in visibility.unit_ids:
             return redact_entry_for_other_units(sealed_entry)
@@ -153,7 +153,7 @@ def _find_verdicts_on_hidden_records(session: Session, visibility: Visibility, r
     appraised_ids = {
         row.chain.removeprefix("nomination:") for row in rows if row.noun == "nomination" and "verdict" in row.facts
     }
-    if not appraised_ids or visibility.everything or visibility.is_provincial_staff:
+    if not appraised_ids or visibility.reads_everything or visibility.is_provincial_staff:
         return set()
     home_unit_id = NominationRow.state["home_unit_id"].as_string()
     query = select(NominationRow.id).where(
@@ -163,7 +163,7 @@ def _find_verdicts_on_hidden_records(session: Session, visibility: Visibility, r
 
 
 def _find_other_province_decisions(session: Session, visibility: Visibility, rows: Iterable[EntryRow]) -> set[str]:
-    chains = {row.chain for row in rows if row.noun == "decision" and not visibility.everything}
+    chains = {row.chain for row in rows if row.noun == "decision" and not visibility.reads_everything}
     if not (chains and visibility.province_ids):
         return chains
     readable_ids_query = select(DecisionRow.id).where(

@@ -35,7 +35,7 @@ from suyton.domain.round.state import split_round_id
 
 def build_unredacted_condition(visibility: Visibility) -> ColumnElement[bool]:
     """Build the condition for audit entries that the reader sees unredacted."""
-    return true() if visibility.everything else EntryRow.unit_id.in_(visibility.unit_ids)
+    return true() if visibility.reads_everything else EntryRow.unit_id.in_(visibility.unit_ids)
 
 
 def build_visible_entry_condition(visibility: Visibility, *, include_issued: bool) -> ColumnElement[bool]:

@@ -265,7 +265,7 @@ class DatedQueries(Queries):
     """The base class for queries that can read the state of a past day."""
 
     day: date | None = None
-    """Read cases, ballots and chains as of this day's end; None is now. A `NominationFilter` has its own ``on``."""
+    """Read cases, ballots and chains as of this day's end; None is now. A `NominationFilter` has its own ``as_of``."""
 
     def with_past_day(self, day: date | None) -> Self:
         """Return a copy whose queries read the state as of the end of a past day."""

@@ -63,7 +63,7 @@ def _select_deeds_of_nominations(
     achievement_name = NominationRow.state["achievement_name"].as_string()
     query = select(id_column, achievement_name, NominationRow.year, NominationRow.is_school_year)
 
-    if not visibility.everything:
+    if not visibility.reads_everything:
         is_at_stand_ins_sitting = NominationRow.sitting_id.in_(visibility.sitting_ids)
         query = query.where(or_(*build_visibility_conditions(visibility), is_at_stand_ins_sitting))
 

@@ -48,27 +48,27 @@ class NominationFilter:
     kind: CommendationKind | None = None
     subject_kind: SubjectKind | None = None
     occupation: Occupation | None = None
-    counted: tuple[TableLine, ...] = ()
+    report_rows: tuple[TableLine, ...] = ()
     """Only cases that each of these rows of a yearly report counts."""
-    decided: tuple[date, date] | None = None
+    decided_between: tuple[date, date] | None = None
     """Only cases decided between these days, both included."""
     is_open: bool = False
     """Only open cases."""
-    is_free: bool = False
+    is_not_held: bool = False
     """Only cases that are not on hold."""
-    late: datetime | None = None
+    due_before: datetime | None = None
     """Only cases whose deadline is before this time."""
     due_from: datetime | None = None
     """Only cases whose deadline is at or after this time."""
     achievement_id: str = ""
     """Only cases for this one achievement, such as a movement."""
-    awaits: tuple[Actor, datetime] | None = None
+    awaited_actor_and_time: tuple[Actor, datetime] | None = None
     """Only cases on which this actor, in the roles held at that time, has a task."""
     officer: tuple[OfficerFilter, Actor, datetime] | None = None
     """Only this actor's dossiers at that time, or only the unassigned ones."""
     units: UnitHistories = field(default_factory=UnitHistories)
     """Lets ``text`` also match a unit's earlier and later names."""
-    on: date | None = None
+    as_of: date | None = None
     """Query the cases as of the end of this day in Hanoi; None for now."""
     ids: tuple[str, ...] = ()
     honoured_name: str = ""
@@ -101,7 +101,7 @@ def choose_count_source(
 
     The precomputed counts are used where they can be: for today, and for filters on their columns.
     """
-    if filters.on is None and not _build_non_count_table_filters(filters, NominationRow):
+    if filters.as_of is None and not _build_non_count_table_filters(filters, NominationRow):
         counts_table = NominationCountRow
         return counts_table, func.sum(counts_table.cases), build_count_table_conditions(filters, counts_table)
     table = choose_current_or_past_table(filters)
@@ -110,14 +110,14 @@ def choose_count_source(
 
 def split_closed_and_open_filter(filters: NominationFilter) -> tuple[NominationFilter, ...]:
     """Split a filter on a past day into closed and open cases, since each has its own index."""
-    if filters.on is None or filters.is_open or filters.stages:
+    if filters.as_of is None or filters.is_open or filters.stages:
         return (filters,)
     return replace(filters, stages=tuple(sorted(CLOSED_STAGES))), replace(filters, is_open=True)
 
 
 def choose_current_or_past_table(filters: NominationFilter) -> type[NominationRow]:
     """Return the table to query: the current nominations, or those of the filter's past day."""
-    return alias_nominations_as_of(filters.on, open_only=filters.matches_only_open_cases)
+    return alias_nominations_as_of(filters.as_of, open_only=filters.matches_only_open_cases)
 
 
 def build_nomination_conditions(
@@ -148,7 +148,7 @@ def build_count_table_conditions(
 
     if filters.stages:
         conditions.append(table.stage.in_(filters.stages))
-        if filters.on and CLOSED_STAGES.issuperset(filters.stages):
+        if filters.as_of and CLOSED_STAGES.issuperset(filters.stages):
             # The stages imply this condition, but a query on a past day needs it to use the index on closed cases.
             conditions.append(and_(cast(type[NominationRow], table).is_closed))
     if filters.unit_ids:
@@ -182,28 +182,28 @@ def _build_non_count_table_filters(filters: NominationFilter, table: type[Nomina
         (table.is_closed, filters.is_closed),
     )
     conditions += [column == value for column, value in columns_and_values if value]
-    if filters.is_free:
+    if filters.is_not_held:
         conditions.append(~table.is_held)
     if filters.achievement_id:
         achievement_id_column = table.state["achievement_id"].as_string()
         conditions.append(achievement_id_column == filters.achievement_id)
 
-    if filters.late is not None:
-        conditions.append(match_nominations_due_before(filters, table, filters.late))
+    if filters.due_before is not None:
+        conditions.append(match_nominations_due_before(filters, table, filters.due_before))
     if filters.due_from is not None:
         conditions.append(~match_nominations_due_before(filters, table, filters.due_from))
-    if filters.awaits is not None:
-        actor, at = filters.awaits
+    if filters.awaited_actor_and_time is not None:
+        actor, at = filters.awaited_actor_and_time
         task_chains_query = select(TaskRow.subject).where(build_recipient_filter(actor, at, TaskRow))
         conditions.append(literal("nomination:").concat(table.id).in_(task_chains_query))
     conditions += _build_officer_conditions(table, *filters.officer) if filters.officer else []
 
-    for report_row in filters.counted:
+    for report_row in filters.report_rows:
         conditions += [
             _is_any_of(getattr(table, column_name), values) for column_name, values in report_row.narrows.items()
         ]
-    if filters.decided is not None:
-        first_day, last_day = filters.decided
+    if filters.decided_between is not None:
+        first_day, last_day = filters.decided_between
         day_after_period = last_day + timedelta(days=1)
         conditions.append(table.decided_at >= start_of_day(first_day))
         conditions.append(table.decided_at < start_of_day(day_after_period))
@@ -213,7 +213,7 @@ def _build_non_count_table_filters(filters: NominationFilter, table: type[Nomina
 def match_nominations_due_before(
     filters: NominationFilter, table: type[NominationRow], time: datetime
 ) -> ColumnElement[bool]:
-    if filters.on:  # only a nomination's own deadline is kept for past days
+    if filters.as_of:  # only a nomination's own deadline is kept for past days
         return table.due_at < time
     return match_due_before(table, time, is_staff=(filters.visible_to or EVERYTHING).is_provincial_staff)
 

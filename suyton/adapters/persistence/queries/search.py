@@ -31,10 +31,11 @@ from suyton.domain.units.organisation import UnitHistories
 
 
 @dataclass(frozen=True)
-class Found:
+class SearchResult:
     """A search result. ``facts`` are raw values that distinguish results with the same title."""
 
     noun: str
+    """The type of what was found, such as ``unit`` or ``nomination``."""
     id: str
     title: str
     facts: Mapping[str, Any] = field(default_factory=dict)
@@ -46,7 +47,7 @@ class Found:
 
 
 class Search(Queries):
-    def search_everything(self, text: str, visibility: Visibility, limit: int = 20) -> tuple[Found, ...]:
+    def search_everything(self, text: str, visibility: Visibility, limit: int = 20) -> tuple[SearchResult, ...]:
         """Search for all words, ignoring case and diacritics; rank exact names first, then newer cases."""
         folded_query = " ".join(fold_for_search(text).split())
         if not folded_query:
@@ -67,7 +68,7 @@ class Search(Queries):
                 results += [result for result in former_number_results if result not in results]
         return tuple(sorted(results, key=lambda result: _rank_search_result(result, folded_query))[:limit])
 
-    def find_decisions_by_number(self, number: str, visibility: Visibility, year: int = 0) -> tuple[Found, ...]:
+    def find_decisions_by_number(self, number: str, visibility: Visibility, year: int = 0) -> tuple[SearchResult, ...]:
         """Find the decisions with this number, however it is typed.
 
         ``3/qd-ubnd`` matches ``03/QĐ-UBND``, and ``3`` matches that number with any symbol.
@@ -111,10 +112,10 @@ class Search(Queries):
         names_by_old_spelling = {old_name: name for name, old_name in rows if old_name}
         return names_by_old_spelling | {name: name for name, _ in rows}
 
-    def find_case_titles_and_facts(self, chains: Iterable[str], visibility: Visibility) -> Mapping[str, Found]:
+    def find_case_titles_and_facts(self, chains: Iterable[str], visibility: Visibility) -> Mapping[str, SearchResult]:
         """Look up nominations, sittings and decisions by ``type:id``, one query per type; omit invisible ones."""
         ids_by_type = group_chain_ids_by_type(chains)
-        results: list[Found] = []
+        results: list[SearchResult] = []
         with self._transactions.open_read_session() as session:
             for case_type, (table, to_result) in _RESULT_BUILDERS.items():
                 if case_type in ids_by_type:
@@ -162,7 +163,7 @@ def _find_by_former_number(session: Session, number: str, visibility: Visibility
     return list(rows_by_id.values())
 
 
-def _rank_search_result(result: Found, folded_query: str) -> int:
+def _rank_search_result(result: SearchResult, folded_query: str) -> int:
     """Rank a result: 0 for an exact name, 1 for a prefix, 2 for a substring, otherwise 3."""
     names = [fold_for_search(name) for name in (result.title, *map(str, result.facts.values()))]
     matches_by_rank = (
@@ -178,7 +179,7 @@ def _contains_all_words(folded_query: str, *names: str) -> bool:
     return all(word in search_text for word in folded_query.split())
 
 
-def _search_units(units: UnitHistories, folded_query: str) -> Iterator[Found]:
+def _search_units(units: UnitHistories, folded_query: str) -> Iterator[SearchResult]:
     """Find units by any name they ever had. The result shows the latest name."""
     for unit in units.by_id.values():
         if _contains_all_words(folded_query, unit.unit_id, *unit.all_names):
@@ -188,12 +189,12 @@ def _search_units(units: UnitHistories, folded_query: str) -> Iterator[Found]:
             facts = (
                 {"before": former_name} if former_name and not _contains_all_words(folded_query, latest_name) else {}
             )
-            yield Found("unit", unit.unit_id, latest_name, facts)
+            yield SearchResult("unit", unit.unit_id, latest_name, facts)
 
 
-def _search_accounts(session: Session, folded_query: str, visibility: Visibility) -> Iterator[Found]:
+def _search_accounts(session: Session, folded_query: str, visibility: Visibility) -> Iterator[SearchResult]:
     """Find accounts in the provinces in which the reader is provincial staff."""
-    conditions = () if visibility.everything else [AccountRow.id.in_(select_visible_account_ids(visibility))]
+    conditions = () if visibility.reads_everything else [AccountRow.id.in_(select_visible_account_ids(visibility))]
     return _search_rows_by_name(session, "account", AccountRow, folded_query, *conditions)
 
 
@@ -203,16 +204,16 @@ def _search_rows_by_name(
     row_type: type[BlocRow] | type[AccountRow],
     folded_query: str,
     *conditions: ColumnElement[bool],
-) -> Iterator[Found]:
+) -> Iterator[SearchResult]:
     query = select(row_type.id, row_type.name).where(*conditions).order_by(row_type.name)
     for row_id, name in session.execute(query):
         if _contains_all_words(folded_query, row_id, name):
-            yield Found(result_type, row_id, name)
+            yield SearchResult(result_type, row_id, name)
 
 
 def _search_cases(
     session: Session, folded_query: str, units: UnitHistories, visibility: Visibility, limit: int
-) -> Iterator[Found]:
+) -> Iterator[SearchResult]:
     """Find the newest cases of each kind that contain the words."""
 
     def find_newest_matches(row_type: type[CaseRow], sort_column: InstrumentedAttribute[Any]) -> Iterable[Any]:
@@ -229,25 +230,25 @@ def _search_cases(
     yield from map(_build_nomination_result, find_newest_matches(NominationRow, NominationRow.proposed_at))
 
 
-def _build_round_result(row: RoundRow) -> Found:
-    return Found("round", row.id, row.bloc_name, {"year": row.year})
+def _build_round_result(row: RoundRow) -> SearchResult:
+    return SearchResult("round", row.id, row.bloc_name, {"year": row.year})
 
 
-def _build_decision_result(row: DecisionRow) -> Found:
+def _build_decision_result(row: DecisionRow) -> SearchResult:
     facts = {"number": row.number, "stage": row.stage, "kind": row.kind, "name": row.honoured_name}
-    return Found("decision", row.id, row.title, facts)
+    return SearchResult("decision", row.id, row.title, facts)
 
 
-def _build_sitting_result(row: SittingRow) -> Found:
-    return Found("sitting", row.id, row.council_name, {"meets_at": row.meets_at})
+def _build_sitting_result(row: SittingRow) -> SearchResult:
+    return SearchResult("sitting", row.id, row.council_name, {"meets_at": row.meets_at})
 
 
-def _build_nomination_result(row: NominationRow) -> Found:
+def _build_nomination_result(row: NominationRow) -> SearchResult:
     facts = {"award_id": row.award_id, "year": row.year, "stage": row.stage}
-    return Found("nomination", row.id, row.title, facts)
+    return SearchResult("nomination", row.id, row.title, facts)
 
 
-_RESULT_BUILDERS: Mapping[str, tuple[type[CaseRow], Callable[[Any], Found]]] = {
+_RESULT_BUILDERS: Mapping[str, tuple[type[CaseRow], Callable[[Any], SearchResult]]] = {
     "nomination": (NominationRow, _build_nomination_result),
     "sitting": (SittingRow, _build_sitting_result),
     "decision": (DecisionRow, _build_decision_result),

@@ -55,9 +55,9 @@ class TodoCategory:
     act: str = ""
     award_id: str = ""
     is_late: bool = False
-    is_named: bool = False
+    is_personal: bool = False
     """Whether the task is addressed to this user, or is on a dossier that they have."""
-    is_asked: bool = False
+    awaits_agency: bool = False
     """Whether an agency's opinion is awaited first."""
     is_unassigned: bool = False
     """Whether it is the standing body's task on a dossier that no officer has."""
@@ -173,11 +173,11 @@ def _build_todo_conditions(filters: TodoCategory, actor: Actor, at: datetime) ->
         yield NominationRow.award_id == filters.award_id
     if filters.is_late:
         yield TaskRow.until < at
-    if filters.is_named:
+    if filters.is_personal:
         yield _match_own_tasks(actor, at)
     if filters.is_unassigned:
         yield _match_unassigned_tasks(at)
-    if filters.is_asked:
+    if filters.awaits_agency:
         yield _AWAITS_AGENCY
 
 

@@ -24,10 +24,10 @@ from suyton.domain.round.state import split_round_id
 class Visibility:
     """The records that an actor may read: all, or those of these units, rounds and provinces."""
 
-    everything: bool
+    reads_everything: bool
     unit_ids: tuple[str, ...] = ()
     round_ids: tuple[str, ...] = ()
-    """The years of the actor's own blocs, begun or not, as round ids. They are listed even with ``everything``."""
+    """The years of the actor's own blocs, begun or not, as round ids. They are listed even with ``reads_everything``."""
     agency_ids: tuple[str, ...] = ()
     """The agencies that the actor answers for, which may read the cases they were consulted on."""
     province_ids: tuple[str, ...] = ()
@@ -45,30 +45,30 @@ class Visibility:
     @property
     def unredacted(self) -> "Visibility":
         """The same reader, for loading whole what the caller has found that they may have."""
-        return replace(self, everything=True)
+        return replace(self, reads_everything=True)
 
     @property
     def is_provincial_staff(self) -> bool:
         """Whether the actor may read the provincial-level records of some province."""
-        return self.everything or self.province_ids != ()
+        return self.reads_everything or self.province_ids != ()
 
     @property
     def record_unit_ids(self) -> frozenset[str] | None:
         """The ids of the units and provinces whose people's records the actor may read; None means all."""
-        return None if self.everything else frozenset((*self.unit_ids, *self.province_ids))
+        return None if self.reads_everything else frozenset((*self.unit_ids, *self.province_ids))
 
     def can_read_whole_province(self, province_id: str) -> bool:
-        return self.everything or province_id in self.province_ids
+        return self.reads_everything or province_id in self.province_ids
 
 
-EVERYTHING = Visibility(everything=True)
+EVERYTHING = Visibility(reads_everything=True)
 
 
 def build_visibility_conditions(
     visibility: Visibility, table: type[CaseRow] | type[NominationCountRow] = NominationRow
 ) -> list[ColumnElement[bool]]:
     """Build SQL conditions for visible cases, mirroring ``api/services/visibility.py``."""
-    if visibility.everything:
+    if visibility.reads_everything:
         return []
     if table is RoundRow:
         return [or_(RoundRow.id.in_(visibility.round_ids), RoundRow.bloc_id.in_(select_visible_bloc_ids(visibility)))]

@@ -19,6 +19,8 @@ PEOPLE_PER_QUERY = 200
 
 @dataclass(frozen=True)
 class AwardCount:
+    """A nominee's newest record (``subject``), and the number of their awards."""
+
     subject: Subject
     awards: int
 

@@ -21,7 +21,7 @@ def test_honours_are_counted_by_sort_and_year(database):
     figures = database.case_queries.compute_statistics(NominationFilter(year=2023), NOW)
     assert [(row.unit_id, row.bloc_id, row.cases) for row in figures.honoured] == [("u1", "vhxh", 1), ("u2", "vhxh", 1)]
     assert figures.years == {2023: 2, 2022: 1}
-    of_u2 = NominationFilter(visible_to=Visibility(everything=False, unit_ids=("u2",)))
+    of_u2 = NominationFilter(visible_to=Visibility(reads_everything=False, unit_ids=("u2",)))
     assert database.case_queries.compute_statistics(of_u2, NOW).years == {2023: 1}
 
 
@@ -41,7 +41,7 @@ def test_prizes_are_summed_for_the_matching_recipients_of_readable_decisions(dat
         10,
         0,
     ]
-    as_unit = NominationFilter(visible_to=Visibility(everything=False, unit_ids=("a", "b", "c")))
+    as_unit = NominationFilter(visible_to=Visibility(reads_everything=False, unit_ids=("a", "b", "c")))
     assert (queries.sum_prizes(as_unit), queries.map_prizes(as_unit)) == (0, {}), "a unit cannot read a draft"
 
 

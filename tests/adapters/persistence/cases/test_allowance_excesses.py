@@ -58,8 +58,8 @@ def test_an_act_shows_at_once_and_the_same_after_the_next_refresh(allowance_offi
         assert list_excesses(allowance_office) == [("em", "Chống dịch"), ("chi", "")]  # fighting the epidemic
         assert list_excesses(allowance_office, unit_id=UNIT) == [("chi", "")]
         assert list_excesses(allowance_office, unit_id=OTHER) == [("em", "Chống dịch")]
-        assert list_excesses(allowance_office, Visibility(everything=False, province_ids=("son-ha",))) == []
-        assert len(list_excesses(allowance_office, Visibility(everything=False, province_ids=("bac-kan",)))) == 2
+        assert list_excesses(allowance_office, Visibility(reads_everything=False, province_ids=("son-ha",))) == []
+        assert len(list_excesses(allowance_office, Visibility(reads_everything=False, province_ids=("bac-kan",)))) == 2
         allowance_office.refresh_excesses()
 
 

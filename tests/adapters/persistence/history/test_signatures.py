@@ -68,20 +68,22 @@ def test_a_signature_on_paper_is_found_by_the_signers_role_and_not_by_the_clerks
     database.accounts.save_account(Account("pho-chu-tich", "pho-chu-tich", "Lê Thị Hạnh"), None)
     database.accounts.add_appointment("pho-chu-tich", Appointment(Role.VICE_CHAIRMAN, "bac-kan", NOW))
     write((ISSUED_ON_PAPER, VICE))
-    assert list_signature_statuses(database, signatures=True, role="vice_chairman") == [("pho-chu-tich", "current")]
-    assert list_signature_statuses(database, signatures=True, role="records_clerk") == []
+    assert list_signature_statuses(database, only_signatures=True, role="vice_chairman") == [
+        ("pho-chu-tich", "current")
+    ]
+    assert list_signature_statuses(database, only_signatures=True, role="records_clerk") == []
 
 
 def test_a_corrected_entry_without_the_id_is_not_given_the_present_signers(database, write):
     write((ISSUED_ON_PAPER, OTHER), (ENTRY_CORRECTED, VICE))
     assert list_signature_statuses(database) == [("", "corrected"), ("pho-chu-tich", "current")]
-    assert list_signature_statuses(database, signatures=True) == [("pho-chu-tich", "current")]
+    assert list_signature_statuses(database, only_signatures=True) == [("pho-chu-tich", "current")]
 
 
 def test_an_annulled_entry_is_no_signature_and_a_later_one_is(database, write):
     wrong = OTHER | {"signer_id": "chu-tich"}
     write((ISSUED_ON_PAPER, wrong), (ENTRY_CORRECTED, wrong), (ENTRY_ANNULLED, {}))
-    assert list_signature_statuses(database, signatures=True) == []
+    assert list_signature_statuses(database, only_signatures=True) == []
     write((ISSUED_ON_PAPER, VICE | {"signer_id": "pho-chu-tich"}))
     assert list_signature_statuses(database) == [("chu-tich", "annulled")] * 2 + [("pho-chu-tich", "current")]
     assert list_signature_statuses(database, signer_id="chu-tich") == []
@@ -90,8 +92,8 @@ def test_an_annulled_entry_is_no_signature_and_a_later_one_is(database, write):
 def test_a_paper_counts_on_its_own_date(database, write):
     write((ISSUED_ON_PAPER, VICE | {"dated_on": "2023-10-31"}))
     november = datetime(2023, 11, 1, tzinfo=HANOI)
-    assert list_signature_statuses(database, signatures=True, since=november) == []
-    assert list_signature_statuses(database, signatures=True, since=november - timedelta(days=1), before=november)
+    assert list_signature_statuses(database, only_signatures=True, since=november) == []
+    assert list_signature_statuses(database, only_signatures=True, since=november - timedelta(days=1), before=november)
 
 
 def test_an_earlier_number_finds_its_decision_for_those_who_may_read_it(database, write):
@@ -100,4 +102,4 @@ def test_an_earlier_number_finds_its_decision_for_those_who_may_read_it(database
     for typed in ("7/qd-ubnd", "07/QĐ-UBND", "7"):
         assert [decision.id for decision in numbered(typed, EVERYTHING)] == ["d-1"]
     assert numbered("7/TTr-UBND", EVERYTHING) == numbered("70", EVERYTHING) == ()
-    assert numbered("7", Visibility(everything=False)) == ()
+    assert numbered("7", Visibility(reads_everything=False)) == ()

@@ -152,7 +152,7 @@ def test_one_line_adds_a_column_that_lists_show_today_and_keep_for_each_day(blan
 
         that_day = samples.NOW.astimezone(HANOI).date()
         assert list_numbers(NominationFilter()) == {"u1": "", "u2": ""}
-        assert list_numbers(NominationFilter(on=that_day)) == {"u1": "?", "u2": ""}
+        assert list_numbers(NominationFilter(as_of=that_day)) == {"u1": "?", "u2": ""}
 
 
 @pytest.mark.slow

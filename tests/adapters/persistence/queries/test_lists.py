@@ -74,14 +74,17 @@ def _withdraw(database: Database, unit_id: str) -> None:
 
 
 def test_lists_are_narrowed_by_what_is_late_open_or_waits_for_somebody(database_with_returns):
-    assert _join_unit_ids(database_with_returns, NominationFilter(late=add_to_now(days=2, minutes=1))) == "23"
+    assert _join_unit_ids(database_with_returns, NominationFilter(due_before=add_to_now(days=2, minutes=1))) == "23"
     assert _join_unit_ids(database_with_returns, NominationFilter(unit_ids=("u1", "u4"))) == "14"
     assert _join_unit_ids(database_with_returns, NominationFilter(subject_kind=SubjectKind.HOUSEHOLD)) == ""
-    assert _join_unit_ids(database_with_returns, NominationFilter(awaits=(build_officer("u3"), NOW))) == "3"
-    assert _join_unit_ids(database_with_returns, NominationFilter(awaits=(STANDING_OFFICER, NOW))) == ""
+    assert (
+        _join_unit_ids(database_with_returns, NominationFilter(awaited_actor_and_time=(build_officer("u3"), NOW)))
+        == "3"
+    )
+    assert _join_unit_ids(database_with_returns, NominationFilter(awaited_actor_and_time=(STANDING_OFFICER, NOW))) == ""
     _withdraw(database_with_returns, "u3")
     assert _join_unit_ids(database_with_returns, NominationFilter(is_open=True)) == "0124"
-    assert _join_unit_ids(database_with_returns, NominationFilter(late=add_to_now(days=9))) == "02"
+    assert _join_unit_ids(database_with_returns, NominationFilter(due_before=add_to_now(days=9))) == "02"
 
 
 def test_stages_and_facets_are_counted(database_with_returns):
@@ -140,7 +143,7 @@ def test_a_persons_tasks_are_counted_by_what_they_are_on(database_with_returns):
 @pytest.mark.slow
 def test_the_pages_of_a_list_follow_the_deadline_that_is_shown(database):
     queries = populate(database).database.case_queries
-    of_bloc = Visibility(everything=False, round_ids=("2023.vhxh", "2024.vhxh", "2024.kinh-te"))
+    of_bloc = Visibility(reads_everything=False, round_ids=("2023.vhxh", "2024.vhxh", "2024.kinh-te"))
     for visibility, reverse in product((EVERYTHING, of_bloc), (False, True)):
         filters = NominationFilter(visible_to=visibility)
         own_rows = queries.list_nomination_rows(filters, limit=500).items

@@ -55,7 +55,7 @@ FILTERS = (
     NominationFilter(is_open=True),
     NominationFilter(stages=(Stage.RETURNED,)),
     NominationFilter(text="đơn vị u1"),
-    NominationFilter(visible_to=Visibility(everything=False, unit_ids=("u1", "u2"))),
+    NominationFilter(visible_to=Visibility(reads_everything=False, unit_ids=("u1", "u2"))),
 )
 
 
@@ -79,7 +79,7 @@ def _read_lists(database: Database, day: date | None) -> list[object]:
     """Return all lists and statistics, now or as of a day."""
     queries = database.case_queries
     results: list[object] = []
-    for filters, order in zip((replace(base_filter, on=day) for base_filter in FILTERS), cycle(CaseOrder)):
+    for filters, order in zip((replace(base_filter, as_of=day) for base_filter in FILTERS), cycle(CaseOrder)):
         results.append([replace(row, reason="") for row in queries.list_nomination_rows(filters, order).items])
         results.append(queries.count_cases_by_facet(filters, Facet.AWARD))
         results.append(queries.count_cases_by_stage(filters, NOW))
@@ -112,16 +112,16 @@ def test_a_list_as_of_a_day_returns_what_it_returned_on_that_day(database, seed)
     for over, then in snapshots.items():
         assert _read_lists(database, _compute_day(over)) == then, over
     assert _read_lists(database, _compute_day(DAYS)) == _read_lists(database, day=None)
-    assert database.case_queries.list_nomination_rows(NominationFilter(on=_compute_day(-1))).items == ()
+    assert database.case_queries.list_nomination_rows(NominationFilter(as_of=_compute_day(-1))).items == ()
 
     stages = [
-        database.case_queries.count_cases_by_facet(NominationFilter(on=_compute_day(day)), Facet.STAGE)
+        database.case_queries.count_cases_by_facet(NominationFilter(as_of=_compute_day(day)), Facet.STAGE)
         for day in snapshots
     ]
     run_sql(database, "DELETE FROM nominations_stood")
     database.migrate()
     assert stages == [
-        database.case_queries.count_cases_by_facet(NominationFilter(on=_compute_day(day)), Facet.STAGE)
+        database.case_queries.count_cases_by_facet(NominationFilter(as_of=_compute_day(day)), Facet.STAGE)
         for day in snapshots
     ]
     assert list(database.case_queries.find_broken_audit_links()) == []
@@ -130,7 +130,7 @@ def test_a_list_as_of_a_day_returns_what_it_returned_on_that_day(database, seed)
 def _read_cases(queries: CaseQueries) -> list[object]:
     """Read a round, its ballot, a sitting and a decision in full, now or as of a day."""
     chains = ROUND.chain, f"ballot:{BALLOT.id}", "sitting:s-1", "decision:d-1"
-    elsewhere = Visibility(everything=False, province_ids=("x",))
+    elsewhere = Visibility(reads_everything=False, province_ids=("x",))
     return [
         queries.list_rounds(),
         queries.list_ballot_views(ROUND.chain),
@@ -204,9 +204,9 @@ def test_a_movement_is_read_as_of_a_day(database):
 
 def test_an_act_dated_before_the_previous_act_counts_from_the_day_of_that_act(database):
     samples.send_back(database, samples.propose(database), add_to_now(days=-3))
-    (there,) = database.case_queries.list_nomination_rows(NominationFilter(on=_compute_day(days=0))).items
+    (there,) = database.case_queries.list_nomination_rows(NominationFilter(as_of=_compute_day(days=0))).items
     assert there.stage is Stage.RETURNED
-    assert database.case_queries.list_nomination_rows(NominationFilter(on=_compute_day(-1))).items == ()
+    assert database.case_queries.list_nomination_rows(NominationFilter(as_of=_compute_day(-1))).items == ()
 
 
 def test_a_check_of_the_audit_log_finds_a_past_that_was_changed(database):

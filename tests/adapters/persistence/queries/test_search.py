@@ -78,7 +78,7 @@ def test_a_merged_units_cases_are_found_by_who_carries_it_on(sample_database):
 
 
 def test_nobody_finds_what_they_may_not_read(sample_database):
-    of_health = Visibility(everything=False, unit_ids=("so-y-te",))
+    of_health = Visibility(reads_everything=False, unit_ids=("so-y-te",))
     for text, hidden in (("hanh", "account:hanh"), ("02/qd", "decision:d-1"), ("hội đồng", "sitting:s-1")):
         assert hidden in search(sample_database, text, EVERYTHING)
         assert search(sample_database, text, of_health) == []
@@ -86,7 +86,7 @@ def test_nobody_finds_what_they_may_not_read(sample_database):
     own, foreign = (samples.new_nomination(unit).chain for unit in ("so-y-te", "ban-dan-toc"))
     assert {"round:2023.vhxh", own, foreign} <= set(search(sample_database, "2023.vhxh", EVERYTHING))
     assert search(sample_database, "2023.vhxh", of_health) == [own]
-    of_bloc = Visibility(everything=False, round_ids=("2023.vhxh",))
+    of_bloc = Visibility(reads_everything=False, round_ids=("2023.vhxh",))
     assert search(sample_database, "2023.vhxh", of_bloc)[0] == "round:2023.vhxh"
     # In English: ethnic affairs board
     assert search(sample_database, "ban dân tộc", of_health) == ["unit:ban-dan-toc"], "the unit, not its nomination"

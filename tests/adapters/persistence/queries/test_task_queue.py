@@ -53,9 +53,9 @@ def test_a_queue_is_narrowed_sorted_and_paged(database_with_tasks):
     assert join_unit_ids(database_with_tasks, offset=1, limit=2) == "03"
     assert join_unit_ids(database_with_tasks, TodoCategory(act=APPRAISE)) == "201"
     assert join_unit_ids(database_with_tasks, TodoCategory(is_late=True)) == "1"
-    assert join_unit_ids(database_with_tasks, TodoCategory(is_asked=True)) == "1"
+    assert join_unit_ids(database_with_tasks, TodoCategory(awaits_agency=True)) == "1"
     assert join_unit_ids(database_with_tasks, TodoCategory(award_id="another")) == ""
-    assert join_unit_ids(database_with_tasks, TodoCategory(is_named=True)) == ""
+    assert join_unit_ids(database_with_tasks, TodoCategory(is_personal=True)) == ""
 
 
 def test_a_task_says_whose_opinion_its_case_waits_for(database_with_tasks):
@@ -72,8 +72,8 @@ def test_parts_of_a_queue_are_counted(database_with_tasks):
     sorts = database_with_tasks.case_queries.count_by_category(STANDING_OFFICER, NOW + timedelta(minutes=1))
     assert sorts == {
         TodoCategory(APPRAISE, FLAG, is_unassigned=True): 2,
-        TodoCategory(APPRAISE, FLAG, is_late=True, is_asked=True, is_unassigned=True): 1,
+        TodoCategory(APPRAISE, FLAG, is_late=True, awaits_agency=True, is_unassigned=True): 1,
         TodoCategory("place_on_agenda", FLAG, is_unassigned=True): 1,
     }
     late = TodoCategory(is_late=True)
-    assert [category.is_asked for category in sorts if category.matches_filter(late)] == [True]
+    assert [category.awaits_agency for category in sorts if category.matches_filter(late)] == [True]

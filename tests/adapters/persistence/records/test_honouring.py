@@ -318,7 +318,9 @@ def test_an_award_from_a_higher_level_is_recorded_with_its_date_and_number(datab
     (honour,) = database.subject_records.record(UNIT).honours
     assert (honour.decision_number, honour.decided_on) == ("1235/QĐ-TTg", date(2023, 9, 2))
     year = (date(2022, 12, 1), date(2023, 11, 30))
-    counted = database.case_queries.count_by_report_category(NominationFilter(stages=HONOURED_STAGES, decided=year))
+    counted = database.case_queries.count_by_report_category(
+        NominationFilter(stages=HONOURED_STAGES, decided_between=year)
+    )
     assert sum(counted.values()) == 1
 
 

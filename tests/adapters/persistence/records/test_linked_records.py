@@ -175,7 +175,7 @@ def test_an_imported_copy_neither_doubles_a_grant_nor_outlives_it(people_office)
     assert people_office.list_awards("a") == [(YEAR, "77/QĐ-UBND")]
     people_office.cancel(case, number=78)
     assert people_office.list_awards("a") == []
-    assert people_office.database.history_imports.count_imported_awards(YEAR, Visibility(everything=True)) == {}
+    assert people_office.database.history_imports.count_imported_awards(YEAR, Visibility(reads_everything=True)) == {}
 
 
 def test_an_award_that_was_imported_twice_counts_once_after_a_join_and_is_struck_once(people_office):
@@ -185,7 +185,7 @@ def test_an_award_that_was_imported_twice_counts_once_after_a_join_and_is_struck
     records = people_office.database.subject_records
     first, second = (subject.id for subject in records.subjects_of(UNIT)[1:])
     people_office.join(first, second)
-    assert people_office.database.history_imports.count_imported_awards(YEAR, Visibility(everything=True)) == {
+    assert people_office.database.history_imports.count_imported_awards(YEAR, Visibility(reads_everything=True)) == {
         PRAISE: 1
     }
     assert [honour.count for honour in records.record(UNIT).member_honours] == [1]
@@ -350,6 +350,6 @@ def test_the_history_tells_no_unit_of_a_disciplinary_measure_unlogged(people_off
             for link in people_office.database.case_queries.list_chain_entries("subject:a", visibility)
         }
 
-    assert "discipline" in list_kinds(Visibility(everything=True)) - list_kinds(
-        Visibility(everything=False, unit_ids=(UNIT,))
+    assert "discipline" in list_kinds(Visibility(reads_everything=True)) - list_kinds(
+        Visibility(reads_everything=False, unit_ids=(UNIT,))
     )

@@ -106,7 +106,7 @@ def test_postgresql_finds_the_same_late_steps(postgres_url, tmp_path):
         registrar = Registrar.begin(database)
         record_exceptions(registrar, registrar.open_round("vhxh", 2023, "truong-khoi"))
         late = list_late(
-            registrar, build_time_in_march(20), visibility=Visibility(everything=False, province_ids=("bac-kan",))
+            registrar, build_time_in_march(20), visibility=Visibility(reads_everything=False, province_ids=("bac-kan",))
         )
         assert set(map_missed_deadlines(late)) == {UNDONE, AFTER_HOURS, OVERDUE}
         departures = find_procedure_departures(database, ExceptionFilter(YEAR, build_time_in_march(20), EVERYTHING))
@@ -148,11 +148,13 @@ def test_a_decision_that_was_signed_late_is_listed(registrar):
 
 
 def test_a_reader_sees_only_their_province_even_with_a_unit_in_another(populated):
-    own = Visibility(everything=False, province_ids=("bac-kan",))
+    own = Visibility(reads_everything=False, province_ids=("bac-kan",))
     assert list_late(populated, build_time_in_march(20), visibility=own) == list_late(
         populated, build_time_in_march(20)
     )
-    elsewhere = Visibility(everything=False, unit_ids=(UNDONE,), round_ids=("2023.vhxh",), province_ids=("cao-bang",))
+    elsewhere = Visibility(
+        reads_everything=False, unit_ids=(UNDONE,), round_ids=("2023.vhxh",), province_ids=("cao-bang",)
+    )
     for unit_id in ("", IN_TIME):
         departures = find_procedure_departures(
             populated.database, ExceptionFilter(YEAR, build_time_in_march(20), elsewhere, unit_id)

@@ -133,5 +133,5 @@ def test_the_row_of_people_without_an_occupation_finds_their_cases(sqlite_databa
     store_nomination(sqlite_database, NominationStage.IN_BLOC, "a", subject_kind=SubjectKind.INDIVIDUAL)
     store_nomination(sqlite_database, NominationStage.IN_BLOC, "b", subject_kind=SubjectKind.COLLECTIVE)
     (row,) = (row for row in load_yearly_report_layouts()["0603"].rows if None in row.occupation)
-    counts = sqlite_database.case_queries.count_by_report_category(NominationFilter(counted=(row,)))
+    counts = sqlite_database.case_queries.count_by_report_category(NominationFilter(report_rows=(row,)))
     assert list(counts.values()) == [1]
