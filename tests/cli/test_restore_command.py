@@ -12,7 +12,7 @@ import pytest
 from suyton.__main__ import run
 from suyton.adapters.documents.store import FolderStore
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.maintenance.migrating import migrate_schema
+from suyton.adapters.persistence.maintenance.schema_migration import migrate_schema
 from tests.cli.backups import back_up, note, read_stored_words
 from tests.environments.database import new_postgres_database
 from tests.support.not_run import needs_postgresql

@@ -6,7 +6,7 @@ from contextlib import contextmanager
 from pathlib import Path
 
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.maintenance.migrating import grant_service_role
+from suyton.adapters.persistence.maintenance.schema_migration import grant_service_role
 from suyton.demo import province, signing
 from suyton.demo.province_file import read_province_file
 from suyton.process import find_free_port

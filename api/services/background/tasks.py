@@ -24,7 +24,7 @@ from suyton.adapters.persistence.accounts.user_data import UserDataStore
 from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.adapters.persistence.cases.turnout_outbox import TurnoutOutbox, TurnoutUpdate
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.decisions.stalled_drafts import UnsignedDrafts
+from suyton.adapters.persistence.decisions.decision_tasks import UnsignedDrafts
 from suyton.adapters.persistence.queries.visibility import EVERYTHING
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.authority import Actor

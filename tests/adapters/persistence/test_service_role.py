@@ -8,7 +8,7 @@ from sqlalchemy.exc import ProgrammingError
 
 from suyton.adapters.ballot_encryption.key_folder import FolderKeys
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.maintenance.migrating import grant_service_role
+from suyton.adapters.persistence.maintenance.schema_migration import grant_service_role
 from suyton.cli.backup import Stores, create_backup
 from suyton.cli.restore import restore_backup
 from tests.adapters.persistence import samples

@@ -16,10 +16,10 @@ from suyton.adapters.persistence.audit.log import (
     insert_notice,
     lock_audit_chain,
     read_chain_entries,
-    replace_tasks,
 )
 from suyton.adapters.persistence.cases.erasure import erase_chain_data
 from suyton.adapters.persistence.cases.movements import find_nomination_movement
+from suyton.adapters.persistence.cases.stored_tasks import replace_tasks
 from suyton.adapters.persistence.queries.visibility import Visibility, build_visibility_conditions
 from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.persistence.tables.cases import CaseRow, DecisionRow, NominationRow, RoundRow, SittingRow

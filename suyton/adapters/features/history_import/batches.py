@@ -13,9 +13,9 @@ from suyton.adapters.persistence.audit.log import (
     AuditFilterKeys,
     ChainHead,
     append_entry_to_each_chain,
-    insert_missing_rows,
     lock_chain_heads,
 )
+from suyton.adapters.persistence.inserts import insert_missing_rows
 from suyton.adapters.persistence.mapping import build_fact_from_row, dataclass_to_columns, fact_content_to_json
 from suyton.adapters.persistence.records.record_links import lock_people, read_linked_records
 from suyton.adapters.persistence.records.stored_facts import read_facts_by_record

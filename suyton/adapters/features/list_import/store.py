@@ -5,7 +5,7 @@ from itertools import islice
 
 from sqlalchemy import select
 
-from suyton.adapters.persistence.audit.log import insert_if_absent
+from suyton.adapters.persistence.inserts import insert_if_absent
 from suyton.adapters.persistence.tables.documents import SpreadsheetMappingRow
 from suyton.adapters.persistence.tables.history_imports import HistoryImportRow
 from suyton.adapters.persistence.transactions import Queries

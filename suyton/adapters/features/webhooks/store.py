@@ -13,8 +13,8 @@ from suyton.adapters.persistence.audit.log import (
     append_audit_entry,
     find_receipt_by_key,
     lock_audit_chain,
-    replace_tasks,
 )
+from suyton.adapters.persistence.cases.stored_tasks import replace_tasks
 from suyton.adapters.persistence.history.log_positions import LAST_POSITION, OrderedEntry, PublicPositions
 from suyton.adapters.persistence.mapping import from_row
 from suyton.adapters.persistence.paging import Page, SortColumn, fetch_page

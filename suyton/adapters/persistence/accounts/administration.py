@@ -12,12 +12,12 @@ from suyton.adapters.persistence.audit.log import (
     NO_FILTER_KEYS,
     append_audit_entry,
     find_receipt_by_key,
-    insert_if_absent,
     insert_notice,
     lock_audit_chain,
     read_chain_entries,
 )
 from suyton.adapters.persistence.audit.substitute_notices import build_absence_notices, build_duty_cut_notices
+from suyton.adapters.persistence.inserts import insert_if_absent
 from suyton.adapters.persistence.mapping import dataclass_to_columns, from_row, to_row
 from suyton.adapters.persistence.organisation.queries import (
     list_province_unit_ids,

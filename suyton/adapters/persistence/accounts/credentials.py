@@ -21,7 +21,7 @@ from suyton.adapters.persistence.accounts.passwords import (
     check_password_strength,
     make_password_placeholder,
 )
-from suyton.adapters.persistence.audit.log import insert_if_absent
+from suyton.adapters.persistence.inserts import insert_if_absent
 from suyton.adapters.persistence.mapping import dataclass_to_columns, from_row, to_row
 from suyton.adapters.persistence.organisation.queries import read_provinces
 from suyton.adapters.persistence.tables.organisation import (

@@ -5,7 +5,7 @@ from datetime import datetime, timedelta
 
 from sqlalchemy import ColumnElement, and_, delete, or_, select, true, update
 
-from suyton.adapters.persistence.audit.log import insert_if_absent
+from suyton.adapters.persistence.inserts import insert_if_absent
 from suyton.adapters.persistence.mapping import dataclass_to_columns
 from suyton.adapters.persistence.tables.documents import FormDraftRow, FormFieldValues
 from suyton.adapters.persistence.transactions import Queries

@@ -6,7 +6,7 @@ from datetime import date, datetime, timedelta
 
 from sqlalchemy import delete, func, or_, select, update
 
-from suyton.adapters.persistence.audit.log import insert_if_absent
+from suyton.adapters.persistence.inserts import insert_if_absent
 from suyton.adapters.persistence.mapping import from_row
 from suyton.adapters.persistence.queries.tasks import build_recipient_filter
 from suyton.adapters.persistence.tables.audit_log import EntryRow, NoticeRow

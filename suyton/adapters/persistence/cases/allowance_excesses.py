@@ -12,8 +12,8 @@ from typing import Any
 from sqlalchemy import ColumnElement, and_, delete, false, func, insert, or_, select, true, update
 from sqlalchemy.orm import Session
 
-from suyton.adapters.persistence.audit.log import insert_if_absent
 from suyton.adapters.persistence.cases.allowances import AllowanceReader, match_movement
+from suyton.adapters.persistence.inserts import insert_if_absent
 from suyton.adapters.persistence.mapping import from_row
 from suyton.adapters.persistence.organisation.rulebooks import find_archived_rulebook
 from suyton.adapters.persistence.tables.audit_log import AuditPositionRow, EntryRow

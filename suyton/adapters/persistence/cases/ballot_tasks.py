@@ -2,10 +2,8 @@
 
 from sqlalchemy.orm import Session
 
-from suyton.adapters.persistence.audit.log import (
-    delete_user_task,
-)
 from suyton.adapters.persistence.cases.ballot_locks import format_ballot_chain_name
+from suyton.adapters.persistence.cases.stored_tasks import delete_user_task
 from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import (
     Ballot,

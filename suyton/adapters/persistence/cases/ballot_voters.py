@@ -8,13 +8,11 @@ from sqlalchemy import bindparam, select, update
 from sqlalchemy.orm import Session
 
 from suyton.adapters.ballot_encryption import plaintext
-from suyton.adapters.persistence.audit.log import (
-    find_entry_by_key,
-    replace_tasks,
-)
+from suyton.adapters.persistence.audit.log import find_entry_by_key
 from suyton.adapters.persistence.cases.ballot_audit_entries import OPEN_STAGE, append_ballot_entry, build_ballot_entry
 from suyton.adapters.persistence.cases.ballot_locks import lock_ballot
 from suyton.adapters.persistence.cases.ballot_tasks import build_voting_tasks, drop_voter_task
+from suyton.adapters.persistence.cases.stored_tasks import replace_tasks
 from suyton.adapters.persistence.organisation.unit_histories import read_merged_units
 from suyton.adapters.persistence.tables.ballots import BallotRow, RollRow
 from suyton.adapters.persistence.tables.cases import RoundRow

@@ -7,13 +7,9 @@ from sqlalchemy import Select, Table, Text, bindparam, delete, exists, or_, sele
 from sqlalchemy import cast as sql_cast
 from sqlalchemy.orm import Session, aliased
 
-from suyton.adapters.persistence.audit.log import (
-    AuditFilterKeys,
-    append_audit_entry,
-    insert_if_absent,
-    lock_audit_chain,
-    replace_tasks,
-)
+from suyton.adapters.persistence.audit.log import AuditFilterKeys, append_audit_entry, lock_audit_chain
+from suyton.adapters.persistence.cases.stored_tasks import replace_tasks
+from suyton.adapters.persistence.inserts import insert_if_absent
 from suyton.adapters.persistence.records.record_links import list_joined_record_ids, lock_people
 from suyton.adapters.persistence.records.subject_names import build_record_unit_filter
 from suyton.adapters.persistence.tables.audit_log import EntryRow, NoticeRow

@@ -9,13 +9,12 @@ from sqlalchemy.orm import Session
 from suyton.adapters.persistence.audit.log import (
     AuditFilterKeys,
     append_audit_entry,
-    delete_user_task,
     find_receipt_by_key,
     insert_notice,
     lock_audit_chain,
-    replace_tasks,
 )
 from suyton.adapters.persistence.cases.allowances import save_movement_within_allowances
+from suyton.adapters.persistence.cases.stored_tasks import delete_user_task, replace_tasks
 from suyton.adapters.persistence.organisation.queries import list_province_unit_ids, read_provinces
 from suyton.adapters.persistence.organisation.unit_histories import read_unit_histories
 from suyton.adapters.persistence.queries.as_of import select_case_states_as_of

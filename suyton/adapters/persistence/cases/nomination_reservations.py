@@ -5,14 +5,12 @@ from collections.abc import Iterable
 from sqlalchemy import bindparam, delete, insert, select
 from sqlalchemy.orm import Session
 
-from suyton.adapters.persistence.audit.log import (
-    insert_if_absent,
-    lock_audit_chains,
-)
+from suyton.adapters.persistence.audit.log import lock_audit_chains
 from suyton.adapters.persistence.decisions.number_series import release_decision_number
 from suyton.adapters.persistence.decisions.paper_entries import list_decision_nominations
+from suyton.adapters.persistence.inserts import insert_if_absent
+from suyton.adapters.persistence.records.achievement_reservations import reserve_achievement
 from suyton.adapters.persistence.records.record_links import lock_people
-from suyton.adapters.persistence.records.reservations import reserve_achievement
 from suyton.adapters.persistence.tables.cases import (
     NominationRow,
     ReservationRow,

@@ -6,7 +6,8 @@ from datetime import date, datetime
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from suyton.adapters.persistence.audit.log import insert_notice, lock_audit_chain, replace_tasks
+from suyton.adapters.persistence.audit.log import insert_notice, lock_audit_chain
+from suyton.adapters.persistence.cases.stored_tasks import replace_tasks
 from suyton.adapters.persistence.organisation.unit_histories import read_unit_endings
 from suyton.adapters.persistence.tables.audit_log import TaskRow
 from suyton.adapters.persistence.tables.cases import RoundRow

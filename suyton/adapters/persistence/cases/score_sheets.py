@@ -5,7 +5,8 @@ from collections.abc import Mapping, Sequence
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from suyton.adapters.persistence.audit.log import insert_if_absent, record_document_uses
+from suyton.adapters.persistence.audit.log import record_document_uses
+from suyton.adapters.persistence.inserts import insert_if_absent
 from suyton.adapters.persistence.mapping import dataclass_to_columns, from_row, to_row
 from suyton.adapters.persistence.tables.cases import ScoreSheetRow, ScoreTableRow
 from suyton.domain.audit import BrokenLink, Entry, SealedEntry

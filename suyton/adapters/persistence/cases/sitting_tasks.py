@@ -6,7 +6,8 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.accounts.councils import find_council_for_tie
-from suyton.adapters.persistence.audit.log import insert_notices, lock_audit_chain, replace_tasks
+from suyton.adapters.persistence.audit.log import insert_notices, lock_audit_chain
+from suyton.adapters.persistence.cases.stored_tasks import replace_tasks
 from suyton.adapters.persistence.tables.audit_log import TaskRow
 from suyton.adapters.persistence.tables.cases import SittingRow
 from suyton.adapters.persistence.transactions import Queries

@@ -8,9 +8,9 @@ from itertools import count, islice
 from sqlalchemy import delete, insert, or_, select, update
 from sqlalchemy.orm import Session
 
-from suyton.adapters.persistence.audit.log import insert_if_absent
 from suyton.adapters.persistence.decisions.number_series import NumberSeries, read_last_number_of_series
 from suyton.adapters.persistence.decisions.reserved_numbers import take_reserved_golden_numbers
+from suyton.adapters.persistence.inserts import insert_if_absent
 from suyton.adapters.persistence.tables.cases import DecisionNumberRow, DecisionRow, NumberGivenRow
 from suyton.domain.decision.issuing import get_decision_date
 from suyton.domain.decision.procedure import DecisionStage

@@ -6,9 +6,7 @@ from itertools import count
 from sqlalchemy import func, select, update
 from sqlalchemy.orm import Session
 
-from suyton.adapters.persistence.audit.log import (
-    insert_if_absent,
-)
+from suyton.adapters.persistence.inserts import insert_if_absent
 from suyton.adapters.persistence.tables.cases import DecisionNumberRow, NumberGivenRow
 from suyton.domain import errors
 from suyton.domain.decision.state import Decision, format_decision_number

@@ -9,9 +9,9 @@ from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.audit.log import lock_audit_chain
-from suyton.adapters.persistence.decisions.changes import list_changes_to_grants
 from suyton.adapters.persistence.decisions.drafters import check_signer_is_not_drafter, find_drafter
 from suyton.adapters.persistence.decisions.final_checks import check_recipients
+from suyton.adapters.persistence.decisions.grant_changes import list_changes_to_grants
 from suyton.adapters.persistence.decisions.reserved_numbers import is_number_taken
 from suyton.adapters.persistence.mapping import from_row, list_columns
 from suyton.adapters.persistence.records.title_prizes import map_prize_deductions

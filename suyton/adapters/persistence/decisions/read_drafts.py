@@ -4,9 +4,7 @@ from collections.abc import Iterable
 
 from sqlalchemy import select, update
 
-from suyton.adapters.persistence.audit.log import (
-    insert_if_absent,
-)
+from suyton.adapters.persistence.inserts import insert_if_absent
 from suyton.adapters.persistence.tables.signing import (
     ReadDraftRow,
 )

@@ -9,7 +9,7 @@ from hashlib import sha256
 from sqlalchemy import func, select, update
 from sqlalchemy.orm import Session
 
-from suyton.adapters.persistence.audit.log import insert_if_absent
+from suyton.adapters.persistence.inserts import insert_if_absent
 from suyton.adapters.persistence.tables.audit_log import EntryRow, LostActRow, match_chains_and_tags
 from suyton.adapters.persistence.tables.cases import DecisionNumberRow, NumberGivenRow
 from suyton.domain.authority import Role

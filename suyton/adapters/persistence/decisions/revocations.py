@@ -2,7 +2,7 @@
 
 from sqlalchemy import func, or_, select, update
 
-from suyton.adapters.persistence.audit.log import insert_if_absent
+from suyton.adapters.persistence.inserts import insert_if_absent
 from suyton.adapters.persistence.mapping import dataclass_to_columns
 from suyton.adapters.persistence.tables.organisation import OwnPapersRow
 from suyton.adapters.persistence.tables.signing import RevocationSourceRow, SeenRevocationsRow

@@ -8,7 +8,7 @@ from sqlalchemy import delete, select
 from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.accounts.directory import load_signer_actor
-from suyton.adapters.persistence.decisions.changes import refresh_cited_grant_details
+from suyton.adapters.persistence.decisions.grant_changes import refresh_cited_grant_details
 from suyton.adapters.persistence.decisions.number_series import (
     NumberSeries,
     allocate_number,

@@ -8,9 +8,7 @@ from datetime import datetime
 from sqlalchemy import Update, select, update
 from sqlalchemy.orm import Session
 
-from suyton.adapters.persistence.audit.log import (
-    insert_if_absent,
-)
+from suyton.adapters.persistence.inserts import insert_if_absent
 from suyton.adapters.persistence.mapping import dataclass_to_columns, from_row
 from suyton.adapters.persistence.tables.signing import (
     SigningBatchItemRow,

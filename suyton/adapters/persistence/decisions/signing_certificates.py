@@ -10,10 +10,10 @@ from suyton.adapters.persistence.audit.log import (
     append_audit_entry,
     build_receipt,
     find_receipt_by_key,
-    insert_if_absent,
     lock_audit_chain,
     read_chain_entries,
 )
+from suyton.adapters.persistence.inserts import insert_if_absent
 from suyton.adapters.persistence.mapping import from_row, to_row
 from suyton.adapters.persistence.tables.signing import (
     CertificateFileRow,

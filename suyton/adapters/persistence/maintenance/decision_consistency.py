@@ -8,7 +8,7 @@ from datetime import date, datetime
 from sqlalchemy import JSON, or_, select, type_coerce
 from sqlalchemy.orm import Session
 
-from suyton.adapters.persistence.decisions.changes import is_change_obsolete
+from suyton.adapters.persistence.decisions.grant_changes import is_change_obsolete
 from suyton.adapters.persistence.decisions.paper_entries import read_draft_history
 from suyton.adapters.persistence.maintenance import people_consistency
 from suyton.adapters.persistence.maintenance.consistency_snapshot import (

@@ -13,9 +13,10 @@ from textwrap import shorten
 from sqlalchemy import bindparam, func, select, update
 from sqlalchemy.orm import Session
 
-from suyton.adapters.persistence.audit.log import insert_missing_rows, insert_notices
+from suyton.adapters.persistence.audit.log import insert_notices
 from suyton.adapters.persistence.decisions.reserved_numbers import is_number_taken, reserve_numbers
 from suyton.adapters.persistence.history.log_positions import skip_published_positions
+from suyton.adapters.persistence.inserts import insert_missing_rows
 from suyton.adapters.persistence.tables.audit_log import EntryRow, LostActRow
 from suyton.adapters.persistence.tables.ballots import BallotRow
 from suyton.adapters.persistence.tables.cases import DecisionRow

@@ -9,10 +9,10 @@ from sqlalchemy import select
 from sqlalchemy.exc import SQLAlchemyError
 
 from suyton.adapters.persistence.audit.chain_heads import AuditMarks
-from suyton.adapters.persistence.audit.log import insert_if_absent
 from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.adapters.persistence.cases.erasure import FILES_TO_DESTROY
 from suyton.adapters.persistence.history.transparency_log import TransparencyLog
+from suyton.adapters.persistence.inserts import insert_if_absent
 from suyton.adapters.persistence.maintenance.consistency import ConsistencyChecks
 from suyton.adapters.persistence.maintenance.scheduled_jobs import Job, ScheduledJobs
 from suyton.adapters.persistence.mapping import dataclass_to_columns, from_row

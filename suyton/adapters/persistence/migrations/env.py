@@ -1,4 +1,4 @@
-"""The Alembic environment, which gets its connection from ``suyton.adapters.persistence.maintenance.migrating``."""
+"""The Alembic environment, which gets its connection from ``suyton.adapters.persistence.maintenance.schema_migration``."""
 
 from alembic import context
 

@@ -6,6 +6,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.organisation.rulebooks import find_archived_rulebook
+from suyton.adapters.persistence.records.achievement_reservations import read_achievement_periods, read_claim_holders
 from suyton.adapters.persistence.records.namesakes import read_namesakes
 from suyton.adapters.persistence.records.record_conflicts import (
     list_live_cases,
@@ -13,7 +14,6 @@ from suyton.adapters.persistence.records.record_conflicts import (
 from suyton.adapters.persistence.records.record_links import (
     find_record_of_unit,
 )
-from suyton.adapters.persistence.records.reservations import read_achievement_periods, read_claim_holders
 from suyton.adapters.persistence.records.subject_files import ReaderUnits, build_subject_records, read_subject_files
 from suyton.adapters.persistence.tables.cases import NominationRow, RoundRow
 from suyton.domain.final_check.duplicate_awards import Repeated

@@ -5,15 +5,11 @@ from contextlib import nullcontext, suppress
 from sqlalchemy import delete
 from sqlalchemy.orm import Session
 
-from suyton.adapters.persistence.audit.log import (
-    AuditFilterKeys,
-    append_audit_entry,
-    insert_if_absent,
-    lock_audit_chain,
-)
+from suyton.adapters.persistence.audit.log import AuditFilterKeys, append_audit_entry, lock_audit_chain
 from suyton.adapters.persistence.decisions.final_checks import (
     is_decided_elsewhere,
 )
+from suyton.adapters.persistence.inserts import insert_if_absent
 from suyton.adapters.persistence.mapping import (
     build_fact_from_row,
     build_fact_row,
@@ -21,9 +17,12 @@ from suyton.adapters.persistence.mapping import (
     fact_content_to_json,
     from_row,
 )
+from suyton.adapters.persistence.records.achievement_reservations import (
+    release_uncounted_initiatives,
+    reserve_achievement,
+)
 from suyton.adapters.persistence.records.record_links import lock_people, read_linked_records
-from suyton.adapters.persistence.records.reservations import release_uncounted_initiatives, reserve_achievement
-from suyton.adapters.persistence.records.respelling import check_record_may_be_respelled
+from suyton.adapters.persistence.records.spelling_checks import check_record_may_be_respelled
 from suyton.adapters.persistence.records.subject_records import sync_ticks_with_stage
 from suyton.adapters.persistence.tables.organisation import UnitRow
 from suyton.adapters.persistence.tables.records import ClaimedAchievementRow, FactRow, SubjectRow

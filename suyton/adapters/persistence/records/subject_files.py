@@ -11,13 +11,13 @@ from sqlalchemy.orm import Session, aliased
 
 from suyton.adapters.persistence.mapping import list_columns
 from suyton.adapters.persistence.organisation.rulebooks import read_former_award_names
+from suyton.adapters.persistence.records.achievement_reservations import read_achievement_periods, read_initiative_uses
 from suyton.adapters.persistence.records.honour_summaries import count_honoured_members
 from suyton.adapters.persistence.records.record_links import (
     match_linked_records,
     read_linked_records,
     split_for_queries,
 )
-from suyton.adapters.persistence.records.reservations import read_achievement_periods, read_initiative_uses
 from suyton.adapters.persistence.records.stored_facts import read_facts_by_record
 from suyton.adapters.persistence.tables.records import ClaimedAchievementRow, ClosedYearRow, FactRow, SubjectRow
 from suyton.domain.record.award_names import resolve_award_ids_by_index

@@ -7,7 +7,7 @@ from datetime import date
 from sqlalchemy import ColumnElement, or_, select
 from sqlalchemy.orm import Session
 
-from suyton.adapters.persistence.decisions.changes import list_changes_to_grants
+from suyton.adapters.persistence.decisions.grant_changes import list_changes_to_grants
 from suyton.adapters.persistence.organisation.rulebooks import find_archived_rulebook
 from suyton.adapters.persistence.records.record_links import map_person_ids, split_for_queries
 from suyton.adapters.persistence.tables.cases import DecisionPrintRow, DecisionRow, NominationRow

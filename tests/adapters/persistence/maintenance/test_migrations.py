@@ -14,7 +14,7 @@ from sqlalchemy import MetaData, Table, insert, inspect, text, update
 
 from suyton.adapters.persistence.cases.writer import CaseWriter
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.maintenance.migrating import migrate_schema
+from suyton.adapters.persistence.maintenance.schema_migration import migrate_schema
 from suyton.adapters.persistence.migrations.list_columns import add_nomination_list_column
 from suyton.adapters.persistence.queries.nomination_filters import NominationFilter
 from suyton.adapters.persistence.queries.visibility import EVERYTHING

@@ -5,9 +5,9 @@ from dataclasses import replace
 from sqlalchemy.orm import Session
 
 from api.schemas.examples import MOVEMENT
-from suyton.adapters.persistence.audit.log import insert_tasks, replace_tasks
 from suyton.adapters.persistence.cases.home_unit_notices import build_home_unit_notices
 from suyton.adapters.persistence.cases.movements import build_movement_invitations
+from suyton.adapters.persistence.cases.stored_tasks import insert_tasks, replace_tasks
 from suyton.domain.authority import Appointment, Role
 from suyton.domain.nomination.notices import NominationNotices
 from suyton.domain.nomination.procedure import NominationAct, NominationStage

@@ -12,7 +12,7 @@ from temporalio.client import Client
 
 from suyton.adapters.features.email import sender
 from suyton.adapters.features.email.sender import SmtpMailer, SmtpServer
-from suyton.adapters.persistence.audit.log import replace_tasks
+from suyton.adapters.persistence.cases.stored_tasks import replace_tasks
 from suyton.adapters.persistence.database import Database
 from suyton.domain.accounts import DismissPerson
 from suyton.domain.authority import Role

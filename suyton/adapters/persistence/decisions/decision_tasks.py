@@ -8,8 +8,9 @@ from functools import cache, partial
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from suyton.adapters.persistence.audit.log import insert_notice, insert_notices, lock_audit_chain, replace_tasks
-from suyton.adapters.persistence.decisions.changes import is_change_obsolete, lock_unissued_grant_changes
+from suyton.adapters.persistence.audit.log import insert_notice, insert_notices, lock_audit_chain
+from suyton.adapters.persistence.cases.stored_tasks import replace_tasks
+from suyton.adapters.persistence.decisions.grant_changes import is_change_obsolete, lock_unissued_grant_changes
 from suyton.adapters.persistence.decisions.reviewers import is_body_listed, read_reviewers
 from suyton.adapters.persistence.decisions.signing import find_live_assignment
 from suyton.adapters.persistence.decisions.signing_modes import read_signing_options, read_signing_setup

@@ -5,7 +5,7 @@ from datetime import datetime
 
 from sqlalchemy import bindparam, exists, func, select
 
-from suyton.adapters.persistence.audit.log import insert_if_absent
+from suyton.adapters.persistence.inserts import insert_if_absent
 from suyton.adapters.persistence.tables.documents import DocumentUseRow, UploadRow
 from suyton.adapters.persistence.transactions import Queries
 from suyton.domain.documents import DocumentReference

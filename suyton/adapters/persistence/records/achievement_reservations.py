@@ -7,9 +7,7 @@ from datetime import date
 from sqlalchemy import bindparam, delete, select
 from sqlalchemy.orm import Session
 
-from suyton.adapters.persistence.audit.log import (
-    insert_if_absent,
-)
+from suyton.adapters.persistence.inserts import insert_if_absent
 from suyton.adapters.persistence.records.record_links import split_for_queries
 from suyton.adapters.persistence.tables.cases import (
     NominationRow,
