@@ -175,8 +175,8 @@ def list_absorbed_voters(
 ) -> set[str]:
     """List the units on a voter list that lose their vote, since units that have merged share a single vote.
 
-    A unit that has already voted keeps the shared vote; otherwise the successor does. ``successor_ids_by_unit_id`` maps each
-    merged unit to its successor.
+    A unit that has already voted keeps the shared vote; otherwise the successor does. Only the merged units
+    have a successor.
     """
     voter_ids_by_successor_id: dict[str, str] = {}
     for unit_id in sorted(
@@ -320,8 +320,8 @@ def tally_turnout(
 ) -> Tally:
     """Return a tally with only the turnout and the quorum, before any ballot paper is decrypted.
 
-    ``voter_ids`` are those who cast a ballot paper, and ``opinion_author_ids`` are the accounts of the members for whom a written
-    opinion was given.
+    ``voter_ids`` are those who cast a ballot paper, and ``opinion_author_ids`` are the accounts of the members for whom
+    a written opinion was given.
 
     Raises:
         TooManyVotes: somebody would be counted twice, or there are more votes than voters.
@@ -391,8 +391,8 @@ def _apply_quota(
 ) -> list[TallyLine]:
     """Pass the top candidates up to the quota; those tied at the cut-off get ``tie_result``, the rest lose."""
     ranks_by_id: dict[str, int] = {}
-    for rank, nomination_ids in enumerate(ranking):
-        ranks_by_id |= dict.fromkeys(nomination_ids, rank)
+    for ranking_position, nomination_ids in enumerate(ranking):
+        ranks_by_id |= dict.fromkeys(nomination_ids, ranking_position)
 
     def ranking_sort_key(candidate_tally: TallyLine) -> tuple[int, int]:
         return (-candidate_tally.yes, ranks_by_id.get(candidate_tally.nomination_id, len(ranks_by_id)))
@@ -492,8 +492,8 @@ def validate_ballot_paper(
     """Validate a voter's choices and return the full paper, with one choice per candidate.
 
     The paper omits ``recused_ids``. ``default_choice`` fills blank lines where a choice is required. Where voters only
-    mark candidates, an unmarked one counts as “no”. Raises BallotPaperHasUnknownNames, VoteOnOwnNomination, PaperIncomplete, NotAMark or
-    TooManyMarks.
+    mark candidates, an unmarked one counts as “no”. Raises BallotPaperHasUnknownNames, VoteOnOwnNomination,
+    PaperIncomplete, NotAMark or TooManyMarks.
     """
     _check_names_on_paper(slate, choices, recused_ids)
     candidates = [candidate for candidate in slate if candidate.nomination_id not in recused_ids]

@@ -55,7 +55,7 @@ def check_entry_annullable(
 ) -> None:
     """Check that a decision entered from paper can be annulled, because no later act depends on it.
 
-    ``later_decisions`` are the corrections and cancellations of ``issued_decision`` or, if ``issued_decision`` is itself one, of its grant.
+    ``later_decisions`` are the corrections and cancellations of this decision or, if it is itself one, of its grant.
 
     Raises:
         ChangedSinceEntry: a later decision, or a draft of one, concerns one of its recipients.

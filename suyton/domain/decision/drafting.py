@@ -95,7 +95,7 @@ def check_correction_or_cancellation(
 ) -> None:
     """Check that a correction or cancellation can be applied to the issued decision ``grant``.
 
-    ``nominations`` are its nominations in their current state.
+    ``nominations`` must be in their current state.
 
     Raises:
         NotAGrant: ``grant`` is not an issued grant.

@@ -197,7 +197,7 @@ def deduct_prize_already_paid(recipient: Recipient, paid_vnd: int) -> Recipient:
 
 
 def deduct_other_title_prizes(decision: Decision, paid_vnd_by_nomination_id: Mapping[str, int]) -> Decision:
-    """Deduct from each recipient's prize what their other titles paid; ``paid_vnd_by_nomination_id`` is keyed by nomination id."""
+    """Deduct from each recipient's prize what their other titles paid."""
     recipients = (
         deduct_prize_already_paid(recipient, paid_vnd_by_nomination_id.get(recipient.nomination_id, 0))
         for recipient in decision.recipients
@@ -351,7 +351,7 @@ def build_public_decision_status(
 ) -> PaperStanding | None:
     """Build the public status of a decision; None if it is not issued.
 
-    ``amendments`` are its corrections and cancellations or, if it is one itself, those of the decision ``amended_decision``.
+    ``amendments`` are its corrections and cancellations or, if it is one itself, those of ``amended_decision``.
     """
     if decision.stage is not DecisionStage.ISSUED or decision.issued_paper is None:
         return None

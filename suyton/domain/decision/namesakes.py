@@ -25,8 +25,8 @@ def find_namesake_positions(
 ) -> dict[str, int]:
     """Map the nomination id of each recipient who shares a name to their position on the printed decision.
 
-    Positions count from 1 among recipients of the same kind. ``renamed_recipients`` are the same recipients after corrections,
-    since a correction can also make two names equal.
+    Positions count from 1 among recipients of the same kind. ``renamed_recipients`` are the same recipients after
+    corrections, since a correction can also make two names equal.
     """
     ids_by_name: dict[str, set[str]] = defaultdict(set)
     for recipient in (*printed_recipients, *renamed_recipients):

@@ -100,7 +100,7 @@ def list_acts_on_annulment(decision: Decision) -> Iterator[AddressedAct]:
 
 
 def _extract_corrected_fields(correction: Recipient, printed_recipient: Recipient) -> dict[str, str]:
-    """Return the ``printed_recipient`` values of the fields that the correction changes."""
+    """Return the values that ``printed_recipient`` has in the fields that the correction changes."""
     correctable_fields = (
         ("name", correction.corrected_name, printed_recipient.honoured_name),
         ("unit", correction.corrected.unit, printed_recipient.unit_name),

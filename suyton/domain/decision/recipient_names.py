@@ -16,7 +16,10 @@ def rename_recipients(
     units: UnitHistories,
     day: date,
 ) -> tuple[Recipient, ...]:
-    """Use units' names as of ``day``, and the names on people's records; an unknown unit keeps its proposed name."""
+    """Use units' names as of ``day``, and the names on people's records; an unknown unit keeps its proposed name.
+
+    All the mappings are keyed by nomination id. A recipient who is struck out stays unchanged.
+    """
     names_by_id = {case.id: case.subject_name for case in cases_by_id.values() if case.subject_id}
     names_by_id |= record_names_by_id
 

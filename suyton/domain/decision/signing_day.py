@@ -35,29 +35,29 @@ def find_earliest_signing_day(history: DraftHistory) -> EarliestDay:
 
     draft_day = EarliestDay(history.drafted_on, "draft")
     if history.grant:
-        earliest = EarliestDay(get_decision_date(history.grant), "grant")
+        earliest_day = EarliestDay(get_decision_date(history.grant), "grant")
     else:
         case_days = (find_last_vote_or_appraisal(entries) or draft_day for entries in history.entries_per_case)
-        earliest = max(case_days, default=draft_day)
-    return earliest if earliest.day <= history.drafted_on else draft_day
+        earliest_day = max(case_days, default=draft_day)
+    return earliest_day if earliest_day.day <= history.drafted_on else draft_day
 
 
 def check_signing_date_order(day: date, history: DraftHistory, later_decisions: Iterable[Decision]) -> None:
     """Raise DayBeforeDraft if the day is too early, or DayAfterChange if it is after a decision that changes this one."""
-    earliest = find_earliest_signing_day(history)
+    earliest_day = find_earliest_signing_day(history)
 
     # A print is compared with the draft instead. A draft that copies an older sheet is changed to match that sheet.
-    copies_older_sheet = max(day, earliest.day) < history.drafted_on
+    copies_older_sheet = max(day, earliest_day.day) < history.drafted_on
     changed_on = None if history.is_printed or copies_older_sheet else history.changed_on
-    if changed_on and max(day, earliest.day) < changed_on:
+    if changed_on and max(day, earliest_day.day) < changed_on:
         raise errors.DayBeforeDraft(day=day.isoformat(), drafted_on=changed_on.isoformat(), variant="changed")
 
-    if day < earliest.day:
+    if day < earliest_day.day:
         raise errors.DayBeforeDraft(
             day=day.isoformat(),
             drafted_on=history.drafted_on.isoformat(),
-            earliest=earliest.day.isoformat(),
-            variant=earliest.cause,
+            earliest=earliest_day.day.isoformat(),
+            variant=earliest_day.cause,
         )
 
     for later_decision in later_decisions:

@@ -41,7 +41,7 @@ def list_earlier_acts(
 ) -> Iterator[UnusualFact]:
     """Yield earlier signers' reasons for dropping the case, corrections of its bloc's scores, and a casting vote.
 
-    ``case_entries`` are the case's audit entries, and ``list_entries_by_chain`` those of its round, sitting and drafts, by chain. A casting
+    ``list_entries_by_chain`` has the audit entries of the case's round, sitting and drafts. A casting
     vote lists its winners by the names that they had as ``candidates``, which may have been corrected since.
     """
     ballot_names = [candidate.unit_name for candidate in candidates if candidate.nomination_id == case.id]

@@ -150,9 +150,8 @@ def count_award_nominees(
 ) -> int:
     """Count the nominees that are the base of an ``award_nominees`` percentage or fraction.
 
-    With ``is_upper_bound``, return an upper bound that excludes no case. ``outside_holder_record_ids`` are the records that have one of
-    the allowance's two awards without a case in this service. Records that ``person_ids_by_record_id`` maps to one id count
-    once.
+    An upper bound excludes no case. ``outside_holder_record_ids`` are the records that have one of the allowance's two
+    awards without a case in this service. Records that ``person_ids_by_record_id`` maps to one id count once.
     """
     live_claims = [claim for claim in claims if is_upper_bound or claim.has_reached(Milestone.PROPOSAL)]
     excepted_ground_id = "" if is_upper_bound else allowance.except_ground

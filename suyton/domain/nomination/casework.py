@@ -117,10 +117,10 @@ def needs_officer(case: Nomination) -> bool:
 def build_casework_entry(
     case: Nomination, current_officer: CaseOfficer | None, new_officer: Actor | None, replaced_officer_id: str, act: Act
 ) -> Entry:
-    """Check that the dossier may pass from ``current_officer`` to ``new_officer``, or to nobody, and build the audit entry.
+    """Check that the dossier may pass to the new officer, or to nobody, and build the audit entry.
 
-    To take a dossier from a colleague, the actor must name that colleague in ``replaced_officer_id``. So if two officers
-    take a dossier at the same time, the second gets DossierTaken.
+    To take a dossier from a colleague, the actor must name that colleague in ``replaced_officer_id``. So if two
+    officers take a dossier at the same time, the second gets DossierTaken.
     """
     stage_before = CaseworkStage.ASSIGNED if current_officer else CaseworkStage.UNASSIGNED
     casework_act = CaseworkAct.ASSIGN if new_officer else CaseworkAct.RELEASE

@@ -16,8 +16,8 @@ from suyton.domain.units.parents import is_unit_above
 def check_may_propose_for_home_unit(candidature: Candidature, award: AwardRule, units: UnitHistories) -> None:
     """Check that a unit may propose another unit's nominee for this award.
 
-    Raises HomeUnitMustPropose if the route goes through a bloc, or if the home unit's head decides and the
-    proposing unit is not above the home unit. Raises RouteUnknown or AwardOnlyForBlocUnits if the award has no route for the
+    Raises HomeUnitMustPropose if the route goes through a bloc, or if the home unit's head decides and the proposing
+    unit is not above the home unit. Raises RouteUnknown or AwardOnlyForBlocUnits if the award has no route for the
     nominee.
     """
     if not candidature.home_unit_id:

@@ -132,7 +132,11 @@ def explain_case_status(
     *,
     is_draft_in_review: bool = False,
 ) -> Explanation:
-    """Explain a case's route, deadlines and blockers; ``tasks`` include its round's, sitting's or decision's."""
+    """Explain a case's route, deadlines and blockers; ``tasks`` include its round's, sitting's or decision's.
+
+    ``last_station_stage`` is the last stage that belonged to a station, which shows where a withdrawn or refused case
+    ended.
+    """
     route = _explain_route(nomination, rulebook, last_station_stage)
     return Explanation(
         nomination_id=nomination.id,

@@ -161,7 +161,7 @@ def map_vote_results(
     candidate_minutes: Iterable[LineMinutes],
     count_times_by_ballot_id: Mapping[str, datetime],
 ) -> dict[str, VoteResult]:
-    """Map each nomination of the minutes to its result. ``count_times_by_ballot_id`` are by ballot id."""
+    """Map each nomination of the minutes to its result."""
     if (tally := voting_body.tally) is None:
         return {}
 

@@ -33,8 +33,9 @@ def apply_nomination_act(
 ) -> Step[Nomination]:
     """Apply an act to the nomination, and return the new state with its audit entry.
 
-    ``next_stage`` overrides the next stage, and ``outcome`` the one in ``DEFAULT_OUTCOMES``. ``apply_effects`` makes the
-    act's other changes. Raises as :meth:`Procedure.permit` does, and CaseHeld or DossierDestroyed.
+    ``next_stage`` overrides the stage in ``PROCEDURE``, and ``outcome`` the one in ``DEFAULT_OUTCOMES``.
+    ``apply_effects`` makes the act's other changes. Raises as :meth:`Procedure.permit` does, and CaseHeld or
+    DossierDestroyed.
     """
     scopes = build_role_scopes(nomination) if role_scopes is None else role_scopes
     permission = PROCEDURE.permit(nomination_act, nomination.stage, act.actor, scopes, act.at, act.reason)

@@ -62,7 +62,7 @@ class WeighedCriterion:
 
 
 def analyse_score_criteria(round_: BlocRound, sheets_by_hash: Mapping[str, ScoreSheet]) -> Iterator[WeighedCriterion]:
-    """Analyse each criterion from ``sheets_by_hash``, keyed by hash; yield nothing before sheets are adopted."""
+    """Analyse each criterion from the score sheets; yield nothing before sheets are adopted."""
     table = round_.table
     final_points_by_unit_score = {
         unit_score: unit_score.final_sheet.points for unit_score in round_.scores if unit_score.final_sheet
@@ -76,7 +76,7 @@ def analyse_score_criteria(round_: BlocRound, sheets_by_hash: Mapping[str, Score
         check_remarks = tuple(_list_cross_check_remarks(table, position, unit_scores, sheets_by_hash))
         dispute_remarks = tuple(_list_dispute_remarks(table, position, unit_scores))
         adoption_remarks = tuple(_list_adoption_remarks(position, unit_scores, sheets_by_hash))
-        distinct_points = {points[position] for points in final_points_by_unit_score.values()}
+        distinct_points = {unit_points[position] for unit_points in final_points_by_unit_score.values()}
 
         is_often_changed_by_checkers = 2 * len(check_remarks) >= len(unit_scores)
         do_all_units_score_alike = len(distinct_points) == 1

@@ -42,13 +42,14 @@ def derive_signals(change: ListChange[BlocRound]) -> Iterator[Signals]:
     """Yield, in order, the signals that an act on the round sends to its nominations."""
     before = change.before
     round_ = change.after
+    second_ballot = round_.second
     match change.act:
         case RoundAct.ADOPT_SCORES if round_.readmitted or round_.withdrawn != before.withdrawn:
             yield from _derive_signals_of_corrected_scores(before, round_)
         case RoundAct.CONFIRM_PAPER_COUNT if round_.paper_counts[-1].replaces:
             yield Signals(list_acts_on_ballot_opening(round_, change.nominations), reopens=True)
             yield Signals(_list_acts_on_displacement(before, round_))
-        case RoundAct.OPEN_BALLOT | RoundAct.CONFIRM_PAPER_COUNT if round_.second is None or round_.second.is_fresh:
+        case RoundAct.OPEN_BALLOT | RoundAct.CONFIRM_PAPER_COUNT if second_ballot is None or second_ballot.is_fresh:
             opening_acts = list_acts_on_ballot_opening(round_, change.nominations)
             yield Signals((*opening_acts, *_list_acts_on_displacement(before, round_)))
         case RoundAct.CONFIRM_PAPER_COUNT:
@@ -87,8 +88,9 @@ def list_acts_on_ballot_opening(round_: BlocRound, nominations: Sequence[Nominat
                 yield case.id, act
         return
 
-    if round_.second is not None and round_.second.is_fresh:
-        for candidate in round_.second.slate:
+    second_ballot = round_.second
+    if second_ballot is not None and second_ballot.is_fresh:
+        for candidate in second_ballot.slate:
             yield candidate.nomination_id, _build_fresh_ballot_act(round_)
         return
 
@@ -160,7 +162,8 @@ def list_acts_on_count(round_: BlocRound, tally: Tally) -> Iterator[AddressedAct
     void_acts_by_id = dict(_list_acts_on_void_revote(round_))
     yield from void_acts_by_id.items()
 
-    # The tally calls a tie that was lost on scores or in a second ballot “over quota”; `ExplainedResult.result` corrects that.
+    # The tally calls a tie that was lost on scores or in a second ballot “over quota”.
+    # `ExplainedResult.result` corrects that.
     lost_tie_causes_by_tally = {
         candidate_result.line: candidate_result.cause
         for candidate_result in list_candidate_results(round_)
@@ -180,16 +183,18 @@ def list_acts_on_count(round_: BlocRound, tally: Tally) -> Iterator[AddressedAct
 
 
 def _list_acts_on_void_revote(round_: BlocRound) -> Iterator[AddressedAct]:
-    """Yield the acts for a void second or fresh ballot: its candidates are voted on again."""
-    revote = round_.second
-    if revote is None or not revote.void:
+    """Yield the acts for a second or fresh ballot whose `void` has a reason: its candidates are voted on again."""
+    second_ballot = round_.second
+    if second_ballot is None or not second_ballot.void:
         return
-    if not revote.is_fresh and not ties.list_open_ties(round_.tally):
+    if not second_ballot.is_fresh and not ties.list_open_ties(round_.tally):
         return  # the bloc has reported its result without repeating the ballot
 
-    act = NominationAct.TAKE_OFF_SLATE if revote.is_fresh else NominationAct.NOTE_TIE
-    list_act = _build_nomination_act(round_, act, revote.void, incidents.choose_void_ballot_outcome(revote.void))
-    for candidate in revote.slate:
+    act = NominationAct.TAKE_OFF_SLATE if second_ballot.is_fresh else NominationAct.NOTE_TIE
+    list_act = _build_nomination_act(
+        round_, act, second_ballot.void, incidents.choose_void_ballot_outcome(second_ballot.void)
+    )
+    for candidate in second_ballot.slate:
         yield candidate.nomination_id, list_act
 
 

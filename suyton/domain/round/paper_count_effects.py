@@ -158,8 +158,10 @@ def apply_confirmed_count(
             row_effect.candidate.nomination_id for row_effect in preview.rows if row_effect.calls_nomination
         )
         count = replace(count, called_ids=called_ids)
-        revote = voting_round.second
-        has_only_reentered_rows = revote and len(list_rows_entered_again(revote, nominations)) == len(count.votes)
+        second_ballot = voting_round.second
+        has_only_reentered_rows = second_ballot and len(list_rows_entered_again(second_ballot, nominations)) == len(
+            count.votes
+        )
         if has_only_reentered_rows:
             count = replace(count, mends_earlier_count=True)
 

@@ -106,7 +106,7 @@ def _find_result_cause(
 ) -> ResultCause:
     """Find what made a candidate win or lose: the votes, the scores, the chair, or the withdrawal of tied rivals.
 
-    ``candidate_tally`` is the candidate's row in ``final_tally``. ``ballot`` has the count from before any open tie was settled.
+    ``candidate_tally`` is part of ``final_tally``. ``ballot`` has the count from before any open tie was settled.
     """
     if ballot is None:
         return ResultCause.UNRECORDED

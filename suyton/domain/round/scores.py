@@ -68,6 +68,7 @@ class TotalScale:
     maximum: int
 
     def validate_and_score(self, kind: SheetKind, unit: ScoreLine, by_unit: str, filled: FilledSheet) -> SheetScore:
+        """Validate the total on the submitted sheet `filled`. `unit` has the unit's scores so far."""
         (score,) = (criterion_score.points for criterion_score in filled.lines)
         if not score.is_finite() or not 0 <= score <= self.maximum:
             raise errors.ScoreOutOfRange(maximum=self.maximum, given=str(score), unit=unit.unit_name)
@@ -188,7 +189,7 @@ def apply_cross_check(
 ) -> ScoredChange:
     """Apply a cross-check. Leader and deputy may check only in their own unit's name.
 
-    ``end_days_by_unit_id`` decide who may check. They are not stored, since a merger may still be taken back.
+    The days on which units ended decide who may check. They are not stored, since a merger may still be taken back.
     """
     round_.line(by_unit_id)  # raises NotAMember
     unit_ids_by_role = {Role.BLOC_LEADER: round_.leader_unit_id, Role.BLOC_DEPUTY: round_.deputy_unit_id}

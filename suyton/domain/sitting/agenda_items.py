@@ -95,7 +95,7 @@ def with_items_restored(sitting: Sitting, items: Iterable[Candidate]) -> Sitting
 
 
 def with_rules_of_added_items(sitting: Sitting, rulebook: Rulebook, added_rulebook: Rulebook) -> Rulebook:
-    """Return the rulebook extended by the added items' awards, or ``added_rulebook`` itself if the sitting has no items yet."""
+    """Return the rulebook extended by the added items' awards, or only their rules if the sitting has no items yet."""
     return rulebook.with_awards(added_rulebook.awards) if sitting.all_items else added_rulebook
 
 

@@ -24,7 +24,8 @@ def derive_stand_in_roles(sitting: Sitting, memberships: Iterable[Appointment]) 
 def unseat_if_surplus(council: Council, listed_seats: Collection[Seat], account_id: str) -> Council:
     """Take the seat from a stand-in who has a member's role but is evidently no member.
 
-    That is so if the account is not ``listed_seats`` in the decision that assigned the posts, and fills no vacancy.
+    That is so if the account is not among the ``listed_seats`` of the decision that assigned the posts, and fills no
+    vacancy.
     """
     is_surplus = len(council.list_seats(Station.COUNCIL)) > len(listed_seats) > 0
     is_listed = any(seat.account_id == account_id for seat in listed_seats)

@@ -32,8 +32,9 @@ def build_council_ballot(sitting: Sitting, rulebook: Rulebook) -> Ballot:
     Items set aside after the vote opened are still on the ballot papers. A second ballot covers
     only the tied candidates.
     """
-    if sitting.second is not None:
-        return _build_ballot_for_candidates(sitting, sitting.ballot_id, sitting.second.slate, sitting.second.rules)
+    second_ballot = sitting.second
+    if second_ballot is not None:
+        return _build_ballot_for_candidates(sitting, sitting.ballot_id, second_ballot.slate, second_ballot.rules)
 
     removed_items = [removal.item for removal in sitting.set_aside if removal.at > sitting.stage_since]
     slate = (*sitting.agenda, *removed_items)

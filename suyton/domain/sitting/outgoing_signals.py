@@ -85,8 +85,9 @@ def list_acts_on_undone_listing(sitting: Sitting, nomination_ids: Iterable[str])
 
 def list_acts_on_count(sitting: Sitting, tally: Tally) -> Iterator[AddressedAct]:
     """Yield an act with the result and vote counts for each nomination; while a tie is open, only for the tied ones."""
-    if sitting.second is not None and sitting.second.void and ties.list_open_ties(tally):
-        yield from _list_acts_on_void_revote(sitting, sitting.second)
+    second_ballot = sitting.second
+    if second_ballot is not None and second_ballot.void and ties.list_open_ties(tally):
+        yield from _list_acts_on_void_revote(sitting, second_ballot)
         return
 
     for candidate_tally in ties.list_open_ties(tally) or tally.lines:

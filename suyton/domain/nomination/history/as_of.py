@@ -45,7 +45,7 @@ def rewind_nomination(case: Nomination, entries: Sequence[Entry], as_of: datetim
     has_allowance_reason = case.allowance_reason is not None and case.allowance_reason.at <= as_of
     past_case = reset_undisclosed_fields(
         case,
-        lambda field: field.past in {Past.IN_AUDIT_LOG, Past.FORGOTTEN},
+        lambda disclosure: disclosure.past in {Past.IN_AUDIT_LOG, Past.FORGOTTEN},
         revision=len(past_entries),
         reason=_find_past_reason(entries_in_force),
         subject_name=_find_past_name(case, entries, as_of),

@@ -84,7 +84,8 @@ def find_who_caused_audit_entry(
 ) -> Cause | None:
     """Find the person whose act on a round, sitting or decision caused this automatic audit entry.
 
-    ``list_entries`` must have only those audit entries of the list that the user may read.
+    ``list_entries`` must have only those audit entries of the list that the user may read. ``chair_seat`` is named
+    for a council's count, and ``signer_id`` replaces the id that older signature entries lack.
     """
     causing_entry = _find_causing_entry(entry, list_entries)
     if causing_entry is None:

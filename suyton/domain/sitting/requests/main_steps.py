@@ -1,4 +1,4 @@
-"""The acts that convene a sitting, list its items and record who is present."""
+"""The acts that move a sitting along until its vote opens: convene it, list its items and record who is present."""
 
 from collections.abc import Mapping
 from dataclasses import replace
