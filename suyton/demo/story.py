@@ -67,7 +67,7 @@ def _play_council_sitting(player: StoryPlayer, story: Story, nomination_ids: lis
     player.sign_in_users((*story.sitting.present, *story.sitting.opinions))
     council_story.record_presence_and_open_vote(player, sitting_id, story.sitting.present)
     concluded_sitting = council_story.play_council_vote(player, sitting_id, story.sitting)
-    _print_tally(player, concluded_sitting, f"/{story.sitting.members}")
+    _print_tally(player, concluded_sitting, f"/{story.sitting.member_count}")
     return concluded_sitting
 
 

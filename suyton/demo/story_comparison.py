@@ -52,8 +52,8 @@ def _compare_council_votes(story: Story, sitting: Json) -> Iterator[str]:
 
     script = story.sitting
     tally = sitting["tally"]
-    if tally["electorate"] != script.members:
-        yield f"Hội đồng: cần {script.members} thành viên, có {tally['electorate']}"
+    if tally["electorate"] != script.member_count:
+        yield f"Hội đồng: cần {script.member_count} thành viên, có {tally['electorate']}"
     expected_turnout = len(script.present) + len(script.opinions)
     if tally["cast"] != expected_turnout:
         yield f"Hội đồng: cần {expected_turnout} phiếu và ý kiến, có {tally['cast']}"

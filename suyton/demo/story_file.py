@@ -39,7 +39,7 @@ class RoundScript:
 class SittingScript:
     """A sitting's scripted attendance, “no” votes and written opinions; ``votes`` are the expected totals."""
 
-    members: int
+    member_count: int
     present: tuple[str, ...]
     against: Mapping[str, tuple[str, ...]]
     opinions: tuple[str, ...]
@@ -143,7 +143,7 @@ def _parse_sitting_script(section: Section) -> SittingScript:
     against_table = section.get_table("against")
     votes_table = section.get_table("votes")
     sitting = SittingScript(
-        members=section.get_positive_int("members"),
+        member_count=section.get_positive_int("members"),
         present=section.get_texts("present"),
         against={award_id: against_table.get_texts(award_id) for award_id in against_table.list_keys()},
         opinions=section.get_texts("opinions"),

@@ -158,10 +158,10 @@ class Trial:
 
         match case, name:
             case Sitting() as sitting, "member_id":
-                return [seat.account_id for seat in sitting.voting]
+                return [seat.account_id for seat in sitting.voting_seats]
             case Sitting() as sitting, "present":
                 council: Any = self.looked_up.get("council")
-                member_ids = tuple(seat.account_id for seat in sitting.with_seats_of(council).voting)
+                member_ids = tuple(seat.account_id for seat in sitting.with_seats_of(council).voting_seats)
                 return [sitting.present if kind is of_sitting.CorrectPresence else member_ids]
             case Decision() as decision, "nomination_id":
                 return [recipient.nomination_id for recipient in decision.current_recipients[:1]]

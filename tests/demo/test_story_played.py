@@ -143,7 +143,7 @@ BY_THE_CHAIRMAN = tuple(replace(decision, signer_login="chu-tich") for decision 
         (_with_article(members=11), ["11"]),
         (_with_article(leader_unit_id="so-y-te"), ["Khối trưởng"]),  # bloc leader
         (_with_article(deputy_unit_id="so-y-te"), ["Khối phó"]),  # deputy
-        (_with_sitting(members=14), ["14"]),
+        (_with_sitting(member_count=14), ["14"]),
         (_with_sitting(opinions=("uy-vien-13",)), ["13"]),
         (_with_sitting(votes=dict.fromkeys(STORY.sitting.votes, 14)), ["Ban Dân tộc"]),
         (replace(STORY, decisions=BY_THE_CHAIRMAN), ["người ký", "người ký"]),  # signer

@@ -70,7 +70,7 @@ class UnitColumn:
 
     @property
     def final_sheet(self) -> FinalSheet:
-        change_reason = "" if self.unit.latest is None else self.reason
+        change_reason = "" if self.unit.latest_score is None else self.reason
         lines = (
             SheetLine(code, points, add_reason(self.earlier_reasons.get(code, ""), change_reason))
             for code, points in self.typed.items()

@@ -78,7 +78,7 @@ def show_projector_view(sitting_id: str, ctx: SignedIn) -> Response:
 
 def _build_sitting_tabs(ctx: PageContext, sitting: Sitting) -> list[Tab]:
     agenda = "result" if sitting.stage in COUNTED_STAGES else "agenda"
-    counts = {agenda: str(len(sitting.agenda)), "people": str(sitting.members)}
+    counts = {agenda: str(len(sitting.agenda)), "people": str(sitting.member_count)}
     sitting_url = build_case_url(sitting.chain)
     suffixes = {agenda: "", "people": "/people", "minutes": "/minutes", "history": "/history"}
     return [

@@ -68,7 +68,7 @@ def build_secrecy_warning(ctx: PageContext, sitting: Sitting, acts: set[str]) ->
         return None
     cases_by_id = ctx.queries_as_of_day.find_nominations_by_id(item.nomination_id for item in sitting.agenda)
     nominations = [cases_by_id[item.nomination_id] for item in sitting.agenda]
-    paper_count = len(sitting.roll) or sitting.members
+    paper_count = len(sitting.roll) or sitting.member_count
     return assess_vote_secrecy(ctx, nominations, paper_count, lambda award: award.council_ballot)
 
 

@@ -13,7 +13,6 @@ from typing import Annotated, get_args, get_origin, get_type_hints
 
 from suyton.domain.authority import Role, build_bloc_year_scope
 from suyton.domain.documents import DocumentReference
-from suyton.domain.nomination import procedure
 from suyton.domain.nomination.field_annotations import (
     AUDITED_PROGRESS_FIELD,
     IDENTITY_FIELD,
@@ -56,6 +55,7 @@ from suyton.domain.nomination.procedure import (
     STAGES_AFTER_VOTE,
     NominationStage,
 )
+from suyton.domain.nomination.procedure import NominationAct as NominationAct  # released under this path too
 from suyton.domain.nomination.recipient_line import RecipientLine, build_recipient_line, is_outside_entrepreneur
 from suyton.domain.procedure import Act, LastAct, Scopes
 from suyton.domain.record.periods import AchievementPeriod
@@ -533,7 +533,3 @@ def is_refused_for_papers(nomination: Nomination) -> bool:
     """Return whether the case was refused for its papers, with no open complaint, so it may be resubmitted."""
     is_dossier_ground = nomination.outcome == Outcome.REFUSED_DOSSIER
     return nomination.stage is NominationStage.REFUSED and is_dossier_ground and not nomination.open_complaint
-
-
-# The released name.
-NominationAct = procedure.NominationAct
