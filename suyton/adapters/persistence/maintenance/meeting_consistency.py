@@ -109,8 +109,7 @@ def find_sitting_violations(snapshot: Snapshot, sitting_ids: Sequence[str]) -> I
         yield from votes.verify_voters_were_members(
             sitting, opening_times_by_chain.get(sitting.chain), appointments_by_account_id
         )
-        member_count = sitting.member_count
-        yield from votes.verify_votes_within_electorate(sitting.chain, sitting.tally, member_count)
+        yield from votes.verify_votes_within_electorate(sitting.chain, sitting.tally, sitting.member_count)
         yield from votes.verify_paper_counts_confirmed(sitting.chain, sitting.tally, sitting.paper_counts)
         yield from votes.verify_no_double_votes(sitting, voter_ids_by_ballot)
         expected_tasks = derive_sitting_tasks(session, sitting, snapshot.now)
