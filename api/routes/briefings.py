@@ -7,7 +7,7 @@ from fastapi import APIRouter, Request
 
 from api.routes.nomination_summary import build_vote_summaries
 from api.routes.query_params import CallerVisibility
-from api.schemas import examples
+from api.schemas import summary_examples
 from api.schemas.briefings import BriefingCandidate, BriefingRecipient, BriefingWarning, DecisionBriefing, VoterBriefing
 from api.services.papers.decisions import add_expected_names_and_prizes
 from api.services.papers.dependencies import Reader
@@ -21,11 +21,11 @@ from api.services.queries.candidates import (
 from api.services.queries.case_summaries import load_summaries_for_today
 from api.services.texts.briefing_text import format_unusual_fact
 from api.services.visibility import check_visible, get_visible_ballot, get_visible_decision, get_visible_sitting
+from api.web.act_warnings import WarningsDep
 from api.web.auth.identity import SignedIn, get_request_language
 from api.web.container import AppContainer, Container
 from api.web.route_docs import describe
 from api.web.routing import JsonRoute
-from api.web.warnings import WarningsDep
 from suyton.domain import errors
 from suyton.domain.ballot.ballot import Candidate
 from suyton.domain.ballot.paper_count import find_pending_count
@@ -42,7 +42,7 @@ router = APIRouter(route_class=JsonRoute)
     name="briefing",
     tags=["decisions"],
     summary="What to know before signing or issuing",
-    responses=describe(examples.DECISION_BRIEFING, errors.Unknown),
+    responses=describe(summary_examples.DECISION_BRIEFING, errors.Unknown),
 )
 def get_decision_briefing(
     decision_id: str, request: Request, caller: SignedIn, visibility: CallerVisibility, container: AppContainer
@@ -115,7 +115,7 @@ def _build_recipient(wording: Wording, language: Language, briefing: RecipientBr
     name="briefing",
     tags=["ballots"],
     summary="What to know before voting",
-    responses=describe(examples.VOTER_BRIEFING, errors.Unknown, errors.Unsettled),
+    responses=describe(summary_examples.VOTER_BRIEFING, errors.Unknown, errors.Unsettled),
 )
 def get_ballot_briefing(
     ballot_id: str, request: Request, caller: SignedIn, visibility: CallerVisibility, container: AppContainer
@@ -132,7 +132,7 @@ def get_ballot_briefing(
     name="briefing",
     tags=["sittings"],
     summary="What to know before giving an opinion",
-    responses=describe(examples.VOTER_BRIEFING, errors.Unknown),
+    responses=describe(summary_examples.VOTER_BRIEFING, errors.Unknown),
 )
 def get_sitting_briefing(
     sitting_id: str,

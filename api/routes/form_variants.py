@@ -13,18 +13,18 @@ from starlette.types import Scope
 
 from api.errors import RequestInvalid
 from api.routes.nominations import propose_nomination
-from api.routes.people import issue_api_token
+from api.routes.sessions import issue_api_token
 from api.schemas.fields import check_file_metadata_text
 from api.schemas.request_bodies import Proposal
 from api.schemas.responses import ReceiptWithWarnings
 from api.schemas.sessions import ProgramSignIn
+from api.web.act_warnings import WarningsDep
 from api.web.auth.identity import IdempotencyKey, SignedIn
 from api.web.container import AppContainer
 from api.web.invalid_requests import NOT_AN_OBJECT_MESSAGE, NOT_JSON_MESSAGE, TWO_VALUES_MESSAGE, build_validation_error
 from api.web.middleware.body_limit import accepts_uploads
 from api.web.routing import JsonRoute
 from api.web.utf8_forms import open_utf8_form
-from api.web.warnings import WarningsDep
 
 FORM_CONTENT_TYPES = ("multipart/form-data", "application/x-www-form-urlencoded")
 MAX_FILES = 100

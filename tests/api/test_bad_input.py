@@ -96,7 +96,7 @@ async def test_an_error_page_reports_an_unreachable_database(client_without_temp
 
 
 async def test_a_panic_of_a_library_is_a_problem_document_with_the_request_id(standing_body, monkeypatch):
-    monkeypatch.setattr("api.routes.people.list_recent_acts", fail_with(Panic()))
+    monkeypatch.setattr("api.routes.user_tasks.list_recent_acts", fail_with(Panic()))
     monkeypatch.setattr(standing_body.client._transport, "raise_app_exceptions", False)
     answer = await standing_body.get("/recent-acts")
     assert read_problem(answer) == (500, "internal_error")

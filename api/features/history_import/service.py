@@ -8,7 +8,7 @@ from io import BytesIO
 
 from api.features.history_import.workflow_starter import HistoryImportStarter
 from api.services.acts.caller_context import get_actor_key_and_time
-from api.services.acts.case_creation import derive_id_from_key
+from api.services.derived_ids import derive_id_from_key
 from api.services.visibility import check_visible, compute_visibility
 from suyton.adapters.features.history_import.store import decode_batch
 from suyton.adapters.persistence.database import Database

@@ -4,7 +4,7 @@ from temporalio.client import Client
 from temporalio.common import WorkflowIDConflictPolicy
 
 from activities.features.history_import import HistoryBatch
-from api.services.periodic_task import PeriodicTask
+from api.services.background.periodic_task import PeriodicTask
 from suyton.adapters.features.history_import.store import SqlHistoryImports
 from suyton.adapters.temporal.connection import RPC_LIMIT
 from suyton.adapters.threads import run_in_threadpool

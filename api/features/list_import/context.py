@@ -7,7 +7,7 @@ from functools import cached_property
 
 from api.features.list_import.messages import Localized
 from api.services.acts.dispatcher import Acts
-from api.services.background.tasks import BulkActRunner
+from api.services.background.bulk_acts import BulkActRunner
 from api.services.files import FileAccess
 from api.services.queries.display_names import DisplayNames
 from api.services.visibility import compute_visibility, get_staff_province_id, get_user_province_id

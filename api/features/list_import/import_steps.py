@@ -8,7 +8,7 @@ from functools import partial
 from typing import Any
 
 from api.features.list_import.context import ImportContext
-from api.services.bulk_act_id import derive_bulk_act_id
+from api.services.derived_ids import derive_bulk_act_id
 from api.services.skipped_rows import MAX_NAMES_SHOWN, Translator, format_cell_place, join_first_names_and_count_rest
 from api.services.text_limits import MAX_LINE_LENGTH, MAX_TEXT_LENGTH, UNPRINTABLE
 from api.services.texts.finding_text import format_refusal_facts

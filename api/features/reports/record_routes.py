@@ -9,7 +9,8 @@ from api.routes.query_params import CallerVisibility
 from api.schemas import examples
 from api.schemas.responses import Listed
 from api.schemas.subject_records import HonouredShown, ProspectShown
-from api.services.visibility import get_user_province_id, select_units_to_search
+from api.services.record_visibility import select_units_to_search
+from api.services.visibility import get_user_province_id
 from api.services.years import get_year_under_review
 from api.web.auth.identity import SignedIn
 from api.web.container import DatabaseDep, RulebooksDep

@@ -16,12 +16,12 @@ from api.routes import nominations, subject_records
 from api.routes.admin import units
 from api.schemas import examples
 from api.schemas.fields import Id, build_example_config
-from api.services.acts.case_creation import derive_fact_id
+from api.services.derived_ids import derive_fact_id
+from api.web.act_warnings import WarningsDep
 from api.web.auth.identity import SignedIn
 from api.web.container import ActsDep
 from api.web.route_docs import describe, list_errors
 from api.web.routing import JsonRoute
-from api.web.warnings import WarningsDep
 from suyton.domain.audit import Receipt
 from suyton.domain.endpoint import EXAMPLE_ID
 from workflows.base.ids import build_update_id

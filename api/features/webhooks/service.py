@@ -6,7 +6,7 @@ from datetime import UTC, datetime
 from functools import partial
 
 from api.services.acts.caller_context import find_administered_province, get_actor_key_and_time
-from api.services.acts.case_creation import derive_id_from_key
+from api.services.derived_ids import derive_id_from_key
 from api.services.visibility import check_visible
 from suyton.adapters.features.webhooks.sender import add_new_webhook_key_pair
 from suyton.adapters.payloads.cipher import Secrets

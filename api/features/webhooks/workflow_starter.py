@@ -3,7 +3,7 @@
 from temporalio.client import Client
 from temporalio.common import WorkflowIDConflictPolicy
 
-from api.services.periodic_task import PeriodicTask
+from api.services.background.periodic_task import PeriodicTask
 from suyton.adapters.features.webhooks.store import Subscriptions
 from suyton.adapters.temporal.connection import RPC_LIMIT
 from suyton.adapters.threads import run_in_threadpool

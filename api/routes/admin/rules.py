@@ -4,7 +4,8 @@ from fastapi import APIRouter
 
 from api.routes.paging import OptionalPage, paginate_list
 from api.routes.query_params import CallerProvince
-from api.schemas.responses import AwardShown, EditionShown, Listed
+from api.schemas.responses import Listed
+from api.schemas.rules import AwardShown, EditionShown
 from api.web.auth.identity import SignedIn
 from api.web.container import RulebooksDep
 from api.web.route_docs import describe_errors

@@ -6,7 +6,8 @@ from api.routes.act_endpoints import add_act_routes, add_case_creation_route
 from api.routes.paging import OptionalPage, paginate_list
 from api.routes.query_params import AsOf, RecordsAsOf
 from api.schemas import examples
-from api.schemas.responses import Listed, UnitNow, UnitShown
+from api.schemas.responses import Listed
+from api.schemas.units import UnitNow, UnitShown
 from api.web.auth.identity import SignedIn
 from api.web.container import CaseQueriesDep
 from api.web.route_docs import describe, describe_list

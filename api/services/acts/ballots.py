@@ -14,7 +14,7 @@ from suyton.domain.ballot.ballot import BallotReceipt, Choice, Choices
 
 
 @dataclass
-class VoteActs:
+class BallotActs:
     database: Database
     wake_turnout_relay: Callable[[], None]
     losses: LossDetector

@@ -4,8 +4,8 @@ from dataclasses import dataclass, replace
 from datetime import UTC, datetime
 from typing import Any
 
-from api.services.acts.case_creation import CaseOpener
 from api.services.acts.current_members import ACTS_THAT_READ_MEMBERS, CurrentMembers
+from api.services.acts.list_case_builder import ListCaseBuilder
 from api.services.acts.paper_entries import attach_scan_and_print_version, dry_run_paper_issue_or_correction
 from api.services.acts.round_facts import add_round_facts
 from api.services.acts.signing import SigningActs
@@ -74,7 +74,7 @@ class RequestEnricher:
     file_access: FileAccess
     papers: PaperSources
     sender: ActSender
-    opener: CaseOpener
+    list_case_builder: ListCaseBuilder
     signing: SigningActs
 
     async def enrich_request(self, act: SentAct) -> Request[Any]:
@@ -258,7 +258,7 @@ class RequestEnricher:
         """Add the nominations' rules; raise Unknown unless all belong to the sitting's province, or MixedRules."""
         sitting = self.sender.load_case(act)
         request.require_permission(sitting, datetime.now(UTC))  # before revealing anything
-        nominations = self.opener.get_nominations_in_order(request.nomination_ids, sitting.province_id)
+        nominations = self.list_case_builder.get_nominations_in_order(request.nomination_ids, sitting.province_id)
         rules = list_case_rules(self.rulebooks, nominations)
         list_rules.check_can_share_sitting(rules)
         return replace(

@@ -5,7 +5,7 @@ from dataclasses import dataclass, replace
 from datetime import datetime
 
 from api.services.acts.caller_context import get_actor_key_and_time
-from api.services.acts.case_creation import derive_id_from_key
+from api.services.derived_ids import derive_id_from_key
 from api.services.files import FileAccess
 from api.services.visibility import get_staff_province_id, load_colleague_as_actor
 from suyton.adapters.persistence.database import Database

@@ -3,7 +3,7 @@
 from contextlib import suppress
 from datetime import UTC, datetime
 
-from api.services.periodic_task import PeriodicTask
+from api.services.background.periodic_task import PeriodicTask
 from suyton.adapters.documents.signing.revocation_fetching import RevocationFetcher
 from suyton.adapters.documents.signing.revocation_memory import remember_revocations
 from suyton.adapters.documents.signing.trust_store import TrustFolder

@@ -6,7 +6,8 @@ from enum import StrEnum
 from api.services.papers.dependencies import Ending, PaperSources, Reader, RenderedFile, check_paper_available
 from api.services.queries.case_summaries import load_case_summaries
 from api.services.queries.draft_citations import map_bloc_names
-from api.services.visibility import get_visible_nomination, may_read_unit_data, read_nominee_record
+from api.services.record_visibility import read_nominee_record
+from api.services.visibility import get_visible_nomination, may_read_unit_data
 from suyton.adapters.documents.rendering import Content
 from suyton.adapters.persistence.queries.visibility import Visibility
 from suyton.domain.calendar import to_local_date

@@ -4,13 +4,13 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from datetime import date
 
+from api.services.nominee_move_warnings import MoveWarnings
 from api.services.papers.dependencies import Reader
 from api.services.queries.allowances import list_case_allowances
 from api.services.queries.display_names import DisplayNames
 from api.services.queries.final_check_findings import load_doubts
 from api.services.queries.retention import list_missing_papers
 from api.services.queries.warnings import WarningShown
-from api.services.returning_nominees import MoveWarnings
 from api.services.texts.actor_text import ActorFormatter
 from api.services.texts.return_text import describe_return
 from suyton.adapters.persistence.database import Database

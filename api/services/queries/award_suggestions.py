@@ -4,7 +4,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass, replace
 from datetime import date
 
-from api.services.acts.case_creation import choose_nomination_rulebook
+from api.services.acts.nomination_builder import choose_nomination_rulebook
 from api.services.queries.open_awards import AwardOpening
 from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.domain.errors import AwardOnlyForBlocUnits

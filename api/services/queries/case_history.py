@@ -5,7 +5,8 @@ from dataclasses import dataclass, replace
 from datetime import datetime
 from heapq import merge
 
-from api.services.visibility import get_visible_subject_facts, may_read_decision
+from api.services.record_visibility import get_visible_subject_facts
+from api.services.visibility import may_read_decision
 from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.queries.visibility import Visibility

@@ -2,9 +2,9 @@
 
 from datetime import datetime
 
-from api.services.queries.explanations import AllowedValue, ConfirmableFact
+from api.services.queries.eligibility import AllowedValue, ConfirmableFact
+from api.services.record_visibility import get_visible_subject_facts
 from api.services.texts.fact_text import describe_fact
-from api.services.visibility import get_visible_subject_facts
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.queries.visibility import Visibility
 from suyton.domain.authority import Actor, Role

@@ -17,7 +17,7 @@ from temporalio.api.common.v1 import Payload
 from temporalio.api.history.v1 import HistoryEvent
 from temporalio.client import Client, RPCError
 
-from api.services.periodic_task import PeriodicTask
+from api.services.background.periodic_task import PeriodicTask
 from api.services.temporal.errors import NotRunning, translate_temporal_errors, translate_workflow_not_found
 from suyton.adapters.payloads.cipher import PayloadUnreadable
 from suyton.adapters.persistence.database import Database

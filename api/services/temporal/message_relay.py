@@ -2,7 +2,7 @@
 
 import asyncio
 
-from api.services.periodic_task import PeriodicTask
+from api.services.background.periodic_task import PeriodicTask
 from api.services.temporal.repairs import WorkflowRepairer
 from suyton.adapters.persistence.cases.messages import Backlog, SqlMessages
 from suyton.adapters.threads import run_in_threadpool

@@ -8,7 +8,7 @@ from datetime import UTC, datetime
 
 import pytest
 
-from api.schemas.examples import build_ballot
+from api.schemas.rule_pack_examples import build_ballot
 from suyton.adapters.payloads.converter import DATA_CONVERTER
 from suyton.adapters.rules import RulePacks
 from suyton.domain.authority import Actor, Appointment, Role

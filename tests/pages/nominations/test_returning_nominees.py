@@ -17,7 +17,7 @@ from playwright.async_api import expect
 from api.schemas.examples import example_receipt
 from api.services.acts.case_creation import CaseOpener
 from api.services.acts.dispatcher import Acts
-from api.services.returning_nominees import MoveWarnings
+from api.services.nominee_move_warnings import MoveWarnings
 from suyton.domain.calendar import HANOI
 from suyton.domain.nomination.procedure import NominationAct
 from tests.api.callers import MERIT, read_problem, sign_in_client

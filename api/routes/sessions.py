@@ -1,34 +1,22 @@
-"""Routes for sessions and tokens, and for the caller's tasks, notices and audit log search."""
+"""Routes for signing in: browser sessions and API tokens."""
 
 from datetime import UTC, datetime, timedelta
-from typing import Annotated
 
-from fastapi import APIRouter, Depends, Query, Request, Response
-from pydantic import AwareDatetime
+from fastapi import APIRouter, Request, Response
 from starlette.concurrency import run_in_threadpool
 
 from api.errors import CsrfMissing, SignInRefused, TooManyAttempts
-from api.routes.next_acts import add_links_to_tasks
-from api.routes.paging import OptionalPage, RequestedPage, paginate_list
-from api.routes.query_params import CallerVisibility, narrow_to_case
+from api.routes.paging import OptionalPage, paginate_list
 from api.schemas import examples
-from api.schemas.responses import Listed, TaskShown
+from api.schemas.responses import Listed
 from api.schemas.sessions import Me, ProgramJoining, ProgramSignIn, SessionOpened, SignIn, TokenIssued, TokenWanted
-from api.services.queries.explanations import DeadlineSources
-from api.services.queries.recent_acts import RecentAct, list_recent_acts
-from api.web.act_links import Links
 from api.web.auth.identity import SignedIn, authenticate_with_password, end_browser_session, start_session
-from api.web.container import AppContainer, CaseQueriesDep, Container, DatabaseDep, RulebooksDep, get_app_container
-from api.web.invalid_requests import EMPTY_ID_MESSAGE, build_validation_error
+from api.web.container import AppContainer, Container, DatabaseDep, get_app_container
 from api.web.route_docs import describe, describe_errors, describe_list
 from api.web.routing import JsonRoute
-from api.web.unknown_params import NOT_FILTERS
 from suyton.adapters.persistence.accounts.credentials import TokenInfo
 from suyton.adapters.persistence.accounts.directory import Account
-from suyton.adapters.persistence.history.entry_filters import HistoryFilter
 from suyton.domain import errors
-from suyton.domain.audit import SealedEntry
-from suyton.ports import Notice
 
 router = APIRouter(tags=["sign-in"], route_class=JsonRoute)
 
@@ -144,92 +132,3 @@ def list_own_api_tokens(caller: SignedIn, database: DatabaseDep, page: OptionalP
 def revoke_token(token_id: str, caller: SignedIn, database: DatabaseDep) -> None:
     """Revoke one of the caller's tokens immediately."""
     database.credentials.revoke_token(caller.account.id, token_id)
-
-
-work_router = APIRouter(tags=["work"], route_class=JsonRoute)
-
-
-@work_router.get("/tasks", name="tasks", summary="My tasks", responses=describe_list(examples.TASK))
-def list_own_tasks(
-    caller: SignedIn, queries: CaseQueriesDep, rulebooks: RulebooksDep, links: Links, page: OptionalPage
-) -> Listed[TaskShown]:
-    """List the caller's tasks with their legal clauses, soonest due first; those awaiting an opinion last."""
-    agencies_by_task = {todo.task: todo.agencies for todo in queries.list_todos(caller.actor, caller.at)}
-    deeds = queries.find_deeds_of_tasks(agencies_by_task)
-    deadline_sources = DeadlineSources(queries, rulebooks)
-    return paginate_list(
-        add_links_to_tasks(links, TaskShown.from_tasks(agencies_by_task, deeds, deadline_sources, caller.at)), page
-    )
-
-
-@work_router.get(
-    "/recent-acts",
-    name="recent_acts",
-    summary="My recent acts",
-    responses=describe([RecentAct(examples.AUDIT_ENTRY, "take_back")]),
-)
-def list_own_recent_acts(
-    caller: SignedIn, visibility: CallerVisibility, database: DatabaseDep
-) -> tuple[RecentAct, ...]:
-    """List the last seven days' acts, newest first. `undone_by` names the act that undoes one."""
-    return tuple(list_recent_acts(database, visibility, caller.account.id, caller.at))
-
-
-@work_router.get("/notices", name="notices", summary="My notices", responses=describe_list(examples.NOTICE))
-def list_own_notices(caller: SignedIn, queries: CaseQueriesDep, page: RequestedPage) -> Listed[Notice]:
-    """List notices, newest first. `code` names a message, and `facts` are its values."""
-    notice_page = queries.list_notices(caller.actor, caller.at, page.cursor, page.limit)
-    return Listed.from_page(notice_page)
-
-
-def build_audit_filter(
-    request: Request,
-    visibility: CallerVisibility,
-    queries: CaseQueriesDep,
-    noun: str = "",
-    chain: str = "",
-    nomination_id: Annotated[str, Query(description="Short for `chain=nomination:…`.")] = "",
-    unit_id: Annotated[
-        str, Query(description="Only this unit's nominations and records, without their rounds, sittings or decisions.")
-    ] = "",
-    bloc_id: str = "",
-    award_id: str = "",
-    stage: str = "",
-    account_id: str = "",
-    tag: str = "",
-    since: AwareDatetime | None = None,
-    before: AwareDatetime | None = None,
-    signer_id: str = "",
-) -> HistoryFilter:
-    # A generated client sends every filter, the unused ones empty.
-    if not nomination_id and request.query_params.keys() - NOT_FILTERS == {"nomination_id"}:
-        raise build_validation_error(EMPTY_ID_MESSAGE, "query", "nomination_id")
-    filters = HistoryFilter(
-        case_type=noun,
-        unit_id=unit_id,
-        bloc_id=bloc_id,
-        award_id=award_id,
-        stage=stage,
-        account_id=account_id,
-        tag=tag,
-        since=since,
-        before=before,
-        signer_id=signer_id,
-        visible_to=visibility,
-    )
-    return narrow_to_case(queries, filters, "chain", chain, nomination_id)
-
-
-@work_router.get(
-    "/history", name="history", summary="Search the audit log", responses=describe_list(examples.AUDIT_ENTRY)
-)
-def search_audit_log(
-    filters: Annotated[HistoryFilter, Depends(build_audit_filter)], queries: CaseQueriesDep, page: RequestedPage
-) -> Listed[SealedEntry]:
-    """Search the audit log: newest first, or in order for a single chain.
-
-    `account_id` finds the entries that a person made. `signer_id` finds one entry for each decision that a person
-    signed, whoever entered the signature, and omits entries that were corrected or annulled. In such an entry,
-    `signature` names the signer.
-    """
-    return Listed.from_page(queries.list_audit_entries(filters, page.cursor, page.limit))

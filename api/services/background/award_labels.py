@@ -1,6 +1,6 @@
 """Keeps the names of awards in the API's translations up to date."""
 
-from api.services.periodic_task import PeriodicTask
+from api.services.background.periodic_task import PeriodicTask
 from suyton.adapters.award_labels import add_former_award_labels, refresh_award_labels
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool

@@ -4,8 +4,8 @@ from typing import Annotated
 
 from fastapi import Depends, Request
 
+from api.services.nominee_move_warnings import MoveWarnings
 from api.services.queries.act_warnings import ActWarnings
-from api.services.returning_nominees import MoveWarnings
 from api.web.auth.identity import SignedIn, get_request_language
 from api.web.container import get_app_container
 

@@ -1,43 +1,18 @@
-"""What a unit is told about a nominee who is on its records: their latest details, and whether they have moved."""
+"""Warns a unit that its nominee has moved to another unit."""
 
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterator
 from dataclasses import dataclass
 from datetime import datetime
 
 from api.services.queries.warnings import WarningShown
-from api.services.visibility import compute_visibility, may_read_nomination, may_read_unit_data
+from api.services.visibility import compute_visibility, may_read_unit_data
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.queries.visibility import Visibility
 from suyton.domain.authority import Actor
 from suyton.domain.nomination.candidature import Candidature
 from suyton.domain.nomination.state import Nomination
-from suyton.domain.record.fact_acts import Subject
 from suyton.domain.record.linked_records import Move
 from suyton.wording import Language, Wording
-
-
-def map_default_details(
-    database: Database, visibility: Visibility, records: Sequence[Subject]
-) -> dict[str, dict[str, str]]:
-    """Map each record's id to what a new proposal would repeat, by the field's name in the form and the template.
-
-    They are those of the latest readable nomination. If that has a workplace, it is taken from the record, where it
-    can be corrected.
-    """
-    details_by_record_id = {}
-    for record, cases in zip(records, database.subject_records.list_nominations(records), strict=True):
-        details = {"address": record.workplace}
-        if readable_cases := [case for case in cases if may_read_nomination(visibility, case)]:
-            latest_case = readable_cases[-1]
-            details |= {
-                "address": record.workplace if latest_case.particulars.address else "",
-                "honorific": latest_case.particulars.honorific or "",
-                "post": latest_case.particulars.post,
-                "nationality": latest_case.particulars.nationality,
-                "occupation": latest_case.occupation or "",
-            }
-        details_by_record_id[record.id] = details
-    return details_by_record_id
 
 
 @dataclass(frozen=True)

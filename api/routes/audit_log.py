@@ -1,0 +1,71 @@
+"""The route that searches the audit log."""
+
+from typing import Annotated
+
+from fastapi import APIRouter, Depends, Query, Request
+from pydantic import AwareDatetime
+
+from api.routes.paging import RequestedPage
+from api.routes.query_params import CallerVisibility, narrow_to_case
+from api.schemas import examples
+from api.schemas.responses import Listed
+from api.web.container import CaseQueriesDep
+from api.web.invalid_requests import EMPTY_ID_MESSAGE, build_validation_error
+from api.web.route_docs import describe_list
+from api.web.routing import JsonRoute
+from api.web.unknown_params import NOT_FILTERS
+from suyton.adapters.persistence.history.entry_filters import HistoryFilter
+from suyton.domain.audit import SealedEntry
+
+router = APIRouter(tags=["work"], route_class=JsonRoute)
+
+
+def build_audit_filter(
+    request: Request,
+    visibility: CallerVisibility,
+    queries: CaseQueriesDep,
+    noun: str = "",
+    chain: str = "",
+    nomination_id: Annotated[str, Query(description="Short for `chain=nomination:…`.")] = "",
+    unit_id: Annotated[
+        str, Query(description="Only this unit's nominations and records, without their rounds, sittings or decisions.")
+    ] = "",
+    bloc_id: str = "",
+    award_id: str = "",
+    stage: str = "",
+    account_id: str = "",
+    tag: str = "",
+    since: AwareDatetime | None = None,
+    before: AwareDatetime | None = None,
+    signer_id: str = "",
+) -> HistoryFilter:
+    # A generated client sends every filter, the unused ones empty.
+    if not nomination_id and request.query_params.keys() - NOT_FILTERS == {"nomination_id"}:
+        raise build_validation_error(EMPTY_ID_MESSAGE, "query", "nomination_id")
+    filters = HistoryFilter(
+        case_type=noun,
+        unit_id=unit_id,
+        bloc_id=bloc_id,
+        award_id=award_id,
+        stage=stage,
+        account_id=account_id,
+        tag=tag,
+        since=since,
+        before=before,
+        signer_id=signer_id,
+        visible_to=visibility,
+    )
+    return narrow_to_case(queries, filters, "chain", chain, nomination_id)
+
+
+@router.get("/history", name="history", summary="Search the audit log", responses=describe_list(examples.AUDIT_ENTRY))
+def search_audit_log(
+    filters: Annotated[HistoryFilter, Depends(build_audit_filter)], queries: CaseQueriesDep, page: RequestedPage
+) -> Listed[SealedEntry]:
+    """Search the audit log: newest first, or in order for a single chain.
+
+    `account_id` finds the entries that a person made. `signer_id` finds one entry for each decision that a person
+    signed, whoever entered the signature, and omits entries that were corrected or annulled. In such an entry,
+    `signature` names the signer.
+    """
+    return Listed.from_page(queries.list_audit_entries(filters, page.cursor, page.limit))

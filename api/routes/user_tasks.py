@@ -1,0 +1,52 @@
+"""Routes for the caller's tasks, recent acts and notices."""
+
+from fastapi import APIRouter
+
+from api.routes.next_acts import add_links_to_tasks
+from api.routes.paging import OptionalPage, RequestedPage, paginate_list
+from api.routes.query_params import CallerVisibility
+from api.schemas import examples
+from api.schemas.responses import Listed, TaskShown
+from api.services.queries.explanations import DeadlineSources
+from api.services.queries.recent_acts import RecentAct, list_recent_acts
+from api.web.act_links import Links
+from api.web.auth.identity import SignedIn
+from api.web.container import CaseQueriesDep, DatabaseDep, RulebooksDep
+from api.web.route_docs import describe, describe_list
+from api.web.routing import JsonRoute
+from suyton.ports import Notice
+
+router = APIRouter(tags=["work"], route_class=JsonRoute)
+
+
+@router.get("/tasks", name="tasks", summary="My tasks", responses=describe_list(examples.TASK))
+def list_own_tasks(
+    caller: SignedIn, queries: CaseQueriesDep, rulebooks: RulebooksDep, links: Links, page: OptionalPage
+) -> Listed[TaskShown]:
+    """List the caller's tasks with their legal clauses, soonest due first; those awaiting an opinion last."""
+    agencies_by_task = {todo.task: todo.agencies for todo in queries.list_todos(caller.actor, caller.at)}
+    deeds = queries.find_deeds_of_tasks(agencies_by_task)
+    deadline_sources = DeadlineSources(queries, rulebooks)
+    return paginate_list(
+        add_links_to_tasks(links, TaskShown.from_tasks(agencies_by_task, deeds, deadline_sources, caller.at)), page
+    )
+
+
+@router.get(
+    "/recent-acts",
+    name="recent_acts",
+    summary="My recent acts",
+    responses=describe([RecentAct(examples.AUDIT_ENTRY, "take_back")]),
+)
+def list_own_recent_acts(
+    caller: SignedIn, visibility: CallerVisibility, database: DatabaseDep
+) -> tuple[RecentAct, ...]:
+    """List the last seven days' acts, newest first. `undone_by` names the act that undoes one."""
+    return tuple(list_recent_acts(database, visibility, caller.account.id, caller.at))
+
+
+@router.get("/notices", name="notices", summary="My notices", responses=describe_list(examples.NOTICE))
+def list_own_notices(caller: SignedIn, queries: CaseQueriesDep, page: RequestedPage) -> Listed[Notice]:
+    """List notices, newest first. `code` names a message, and `facts` are its values."""
+    notice_page = queries.list_notices(caller.actor, caller.at, page.cursor, page.limit)
+    return Listed.from_page(notice_page)

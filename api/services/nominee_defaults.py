@@ -1,0 +1,32 @@
+"""The details with which a new proposal starts, for a nominee who is already on record."""
+
+from collections.abc import Sequence
+
+from api.services.visibility import may_read_nomination
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.queries.visibility import Visibility
+from suyton.domain.record.fact_acts import Subject
+
+
+def map_default_details(
+    database: Database, visibility: Visibility, records: Sequence[Subject]
+) -> dict[str, dict[str, str]]:
+    """Map each record's id to what a new proposal would repeat, by the field's name in the form and the template.
+
+    They are those of the latest readable nomination. If that has a workplace, it is taken from the record, where it
+    can be corrected.
+    """
+    details_by_record_id = {}
+    for record, cases in zip(records, database.subject_records.list_nominations(records), strict=True):
+        details = {"address": record.workplace}
+        if readable_cases := [case for case in cases if may_read_nomination(visibility, case)]:
+            latest_case = readable_cases[-1]
+            details |= {
+                "address": record.workplace if latest_case.particulars.address else "",
+                "honorific": latest_case.particulars.honorific or "",
+                "post": latest_case.particulars.post,
+                "nationality": latest_case.particulars.nationality,
+                "occupation": latest_case.occupation or "",
+            }
+        details_by_record_id[record.id] = details
+    return details_by_record_id
