@@ -19,7 +19,7 @@ from suyton.cli.database_access import (
 )
 from suyton.cli.service_settings import find_public_url
 from suyton.cli.terminal import format_refusal
-from suyton.domain.accounts import RenewAccess
+from suyton.domain.accounts.requests import RenewAccess
 from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.errors import DomainError
 from suyton.process import CannotStart

@@ -20,9 +20,11 @@ from suyton.demo.phases import Phase
 from suyton.demo.proposals import build_subject_id, open_round_with_cross_checks, submit_dossier
 from suyton.demo.province import BAC_KAN, DEMO_PROVINCE_FILES
 from suyton.demo.province_file import read_province_file
-from suyton.demo.simulated_users import TASK_HANDLERS, UNPROMPTED_ACTS, Staff
+from suyton.demo.simulated_users import Staff
 from suyton.demo.stories.council_story import STANDING_OFFICER
 from suyton.demo.subjects import read_subjects
+from suyton.demo.task_handlers import TASK_HANDLERS
+from suyton.demo.unprompted_acts import UNPROMPTED_ACTS
 from suyton.domain.errors import EffectsPending
 from suyton.domain.nomination.procedure import CLOSED_STAGES
 from suyton.wording import Language, Wording

@@ -14,9 +14,11 @@ from suyton.demo.proposals import open_round_with_cross_checks
 from suyton.demo.province import save_blocs_and_accounts
 from suyton.demo.province_file import ProvinceFile
 from suyton.demo.qualifying_facts import record_facts_for_award_conditions
-from suyton.demo.simulated_users import TASK_HANDLERS, Staff, TaskHandler, build_task_case_path, draft_decision
+from suyton.demo.simulated_users import Staff, build_task_case_path
+from suyton.demo.task_handlers import TASK_HANDLERS, TaskHandler
 from suyton.demo.tour_blocs import TOUR_BLOCS
 from suyton.demo.unit_papers import UnitPaper, get_officers_unit, render_unit_paper
+from suyton.demo.unprompted_acts import draft_decision
 from suyton.domain.authority import BLOC_ROLES, Role, extract_bloc_id
 from suyton.domain.task import Task
 from suyton.wording import Wording

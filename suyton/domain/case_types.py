@@ -4,7 +4,7 @@ from dataclasses import dataclass
 from typing import Any
 from urllib.parse import quote
 
-from suyton.domain import accounts
+from suyton.domain.accounts import procedure as account_procedure
 from suyton.domain.decision import certificates, signing_assignments
 from suyton.domain.decision import procedure as decision_procedure
 from suyton.domain.endpoint import EXAMPLE_ID
@@ -18,7 +18,7 @@ from suyton.domain.procedure import Procedure
 from suyton.domain.record import fact_acts, linking
 from suyton.domain.round import procedure as round_procedure
 from suyton.domain.sitting import procedure as sitting_procedure
-from suyton.domain.units import blocs, changes
+from suyton.domain.units import blocs, unit_procedure
 from suyton.domain.units import province_procedure as units_province_procedure
 
 
@@ -51,10 +51,10 @@ CASE_TYPES = {
         has_tasks=True,
     ),
     "history_import": CaseType((history_import.PROCEDURE,), "/history-imports/{}"),
-    "unit": CaseType((changes.PROCEDURE,), "/units/{}", "ban-dan-toc"),
+    "unit": CaseType((unit_procedure.PROCEDURE,), "/units/{}", "ban-dan-toc"),
     "bloc": CaseType((blocs.PROCEDURE,), "/blocs/{}", "vhxh"),
     "province": CaseType((units_province_procedure.PROCEDURE,), "/provinces/{}", "bac-kan"),
-    "account": CaseType((accounts.PROCEDURE,), "/people/{}", "van-thu"),
+    "account": CaseType((account_procedure.PROCEDURE,), "/people/{}", "van-thu"),
     "assignment": CaseType((signing_assignments.PROCEDURE,), "/assignments#{}", "a-1"),
     "certificate": CaseType((certificates.PROCEDURE,), example_id="3b1f0c5e" * 8),
     "subscription": CaseType((subscription.PROCEDURE,), "/subscriptions/{}", "s-5f0c2b1e9a", has_tasks=True),

@@ -15,7 +15,7 @@ from suyton.domain.decision.procedure import (
     RENUMBERED,
 )
 from suyton.domain.event import UNDO_ACT_BY_TAG, UNDO_TAGS
-from suyton.domain.units import changes as unit_changes
+from suyton.domain.units import unit_procedure
 
 
 @dataclass(frozen=True)
@@ -45,7 +45,7 @@ UNDO_RULES: Mapping[str, UndoRule] = {
     "standing:history:undone": UndoRule({"standing:history:started"}),
     "standing:record:parted": UndoRule({"standing:record:joined", "standing:record:carried"}),
     "unit:record:leaving_taken_back": UndoRule({"unit:record:left"}),
-    unit_changes.TAKEN_BACK: UndoRule({unit_changes.RENAMED, unit_changes.MERGED, unit_changes.DISSOLVED}),
+    unit_procedure.TAKEN_BACK: UndoRule({unit_procedure.RENAMED, unit_procedure.MERGED, unit_procedure.DISSOLVED}),
     "administrator:rule:taken_back": UndoRule(),
     "administrator:day:taken_back": UndoRule(),
 }

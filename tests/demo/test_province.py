@@ -15,7 +15,7 @@ from suyton.adapters.persistence.database import Database
 from suyton.adapters.toml_reader import DataFileFault
 from suyton.demo.province import BAC_KAN, DEMO_PROVINCE_FILES, load_province_file
 from suyton.demo.province_file import read_province_file
-from suyton.domain.accounts import Relieve
+from suyton.domain.accounts.requests import Relieve
 from suyton.domain.authority import Role
 from tests.environments.province import PASSWORD, actor, load_rule_packs, province_file
 from tests.factories.databases import QUICK_HASHER

@@ -3,8 +3,8 @@
 from enum import StrEnum
 from typing import Any, NamedTuple
 
-from suyton.domain.accounts import PROCEDURE as OF_PEOPLE
-from suyton.domain.accounts import PersonAct, PersonStage
+from suyton.domain.accounts.procedure import PROCEDURE as OF_PEOPLE
+from suyton.domain.accounts.procedure import PersonAct, PersonStage
 from suyton.domain.authority import Role
 from suyton.domain.decision import certificates, signing_assignments
 from suyton.domain.decision import procedure as decision_procedure
@@ -34,12 +34,12 @@ from suyton.domain.round import state as round_state
 from suyton.domain.round.procedure import RoundAct, RoundStage
 from suyton.domain.sitting.procedure import PROCEDURE, SittingAct, SittingStage
 from suyton.domain.sitting.state import build_role_scopes
-from suyton.domain.units import blocs, province_settings
+from suyton.domain.units import blocs, province_settings, unit_procedure
 from suyton.domain.units import changes as unit_changes
 from suyton.domain.units import province_procedure as units_province_procedure
 from suyton.domain.units.blocs import BlocAct, BlocYearStage
-from suyton.domain.units.changes import UnitAct, UnitStage
 from suyton.domain.units.province_procedure import ProvinceAct, ProvinceStage
+from suyton.domain.units.unit_procedure import UnitAct, UnitStage
 from tests.domain import cases
 from tests.domain.cases import SCOPE_OF, UNIT
 
@@ -82,7 +82,7 @@ CASE_TYPES = {
     "fact_year": CaseType(fact_keeping.YEAR_PROCEDURE, YearAct, YearStanding, AT_RECORD),
     "record": CaseType(linking.PROCEDURE, RecordAct, RecordStanding, AT_RECORD),
     "history_import": CaseType(history_import.PROCEDURE, ImportAct, ImportStage, {Role.STANDING_OFFICER: cases.BODY}),
-    "unit": CaseType(unit_changes.PROCEDURE, UnitAct, UnitStage, KEEPERS),
+    "unit": CaseType(unit_procedure.PROCEDURE, UnitAct, UnitStage, KEEPERS),
     "bloc": CaseType(blocs.PROCEDURE, BlocAct, BlocYearStage, KEEPERS),
     "casework": CaseType(casework.PROCEDURE, casework.CaseworkAct, casework.CaseworkStage, BODY_AND_UNIT),
     "exemplar": CaseType(exemplar.PROCEDURE, ExemplarAct, ExemplarStage, BODY_AND_UNIT),

@@ -11,7 +11,7 @@ from suyton.adapters.rules import RulePacks
 from suyton.demo.province_file import ProvinceFile, read_province_file
 from suyton.domain.authority import Actor
 from suyton.domain.calendar import HANOI
-from suyton.domain.units.organisation import derive_bloc_roles
+from suyton.domain.units.derived_roles import derive_bloc_roles
 
 PASSWORD = "suyton-demo"
 """What every account of the demonstration signs in with."""

@@ -41,7 +41,7 @@ from suyton.domain.record.earlier_awards import (
 )
 from suyton.domain.record.record import FIRST_YEAR, INITIATIVE_SCOPES, RatingLevel
 from suyton.domain.rules.award_rules import NON_UNIT_SUBJECT_KINDS, CommendationKind, SubjectKind
-from suyton.domain.text import office_phrases
+from suyton.domain.text import job_titles, nominee_cells
 from suyton.domain.text.abbreviations import canonicalize_award_name
 from suyton.domain.text.date_parsing import read_day
 from suyton.domain.text.parse_results import Guessed, NotUnderstood, Read, Reading, get_value
@@ -76,10 +76,10 @@ class HistoryFormat:
         self._split_name = cache(self._split_name_cell)
         self._name_award = cache(self._join_award_and_bodies)
         self._shorten_award = cache(self._drop_words_without_effect)
-        self._read_kind = cache(office_phrases.read_subject_kind)
+        self._read_kind = cache(nominee_cells.read_subject_kind)
 
     def build(self) -> SpreadsheetFormat:
-        has_several_names = cache(office_phrases.has_several_names_or_remark)
+        has_several_names = cache(nominee_cells.has_several_names_or_remark)
 
         def has_doubtful_name(texts: Mapping[str, str], find_code: FindCode) -> bool:
             is_person = find_code("subject_kind", texts["subject_kind"]) == SubjectKind.INDIVIDUAL
@@ -151,7 +151,7 @@ class HistoryFormat:
             is_guessed_unit = fields[column] == "unit" and column not in header.fields
             if column in address_columns and fields[column] == "workplace":
                 rivals = workplaces
-            elif is_guessed_unit and all(map(office_phrases.is_place_name, samples[column])):
+            elif is_guessed_unit and all(map(nominee_cells.is_place_name, samples[column])):
                 rivals = unit_names  # a commune may be the unit of any other workplace, such as a kindergarten
             else:
                 continue
@@ -392,7 +392,7 @@ class HistoryFormat:
                 continue
             if unit_id and find_all("quyết định|danh sách|kèm theo|căn cứ", normalize_phrase(other_words)):
                 return fix_all_caps(unit_name)  # the other words are no workplace
-            if unit_id or (office_phrases.is_unit_name(line) and not (is_compiling_office or find_award_name(line))):
+            if unit_id or (nominee_cells.is_unit_name(line) and not (is_compiling_office or find_award_name(line))):
                 return fix_all_caps(line)
         return ""
 
@@ -419,18 +419,18 @@ class HistoryFormat:
         if not texts["initiative"]:
             del texts["scope"]
 
-    def _split_name_cell(self, text: str) -> tuple[office_phrases.PersonCell, str]:
+    def _split_name_cell(self, text: str) -> tuple[nominee_cells.PersonCell, str]:
         """Split a cell into a person's name, the post and workplace after it, and a stage name in brackets."""
-        person = office_phrases.split_person_cell(text)
+        person = nominee_cells.split_person_cell(text)
         first_part, rest = split_at_first_separator(person.name)
         text_after_name = rest.replace("\n", ", ")
-        is_second_person = office_phrases.names_another_person(text_after_name) or (
+        is_second_person = nominee_cells.names_another_person(text_after_name) or (
             is_single_person_name(text_after_name) and has_common_family_name(text_after_name)
         )
         if rest and is_single_person_name(strip_namesake_suffix(first_part)) and not is_second_person:
             person = replace(person, name=first_part, post=", ".join(filter(None, (text_after_name, person.post))))
 
-        name, stage_names = office_phrases.split_stage_names(person.name)
+        name, stage_names = nominee_cells.split_stage_names(person.name)
         return replace(person, name=name), stage_names
 
     def _refine_recipient(self, texts: dict[str, str], find_code: FindCode) -> str:
@@ -443,7 +443,7 @@ class HistoryFormat:
             is_unit = not stated_kind and self.units.find_unit(cell)
             has_personal_data = texts["birth"] or texts["honorific"]
             is_whole_cell_a_name = (
-                person.honorific or office_phrases.is_unit_name(cell) or stated_kind not in {"", SubjectKind.INDIVIDUAL}
+                person.honorific or nominee_cells.is_unit_name(cell) or stated_kind not in {"", SubjectKind.INDIVIDUAL}
             )
             name = cell if is_whole_cell_a_name else person.name
             inferred_kind = Read(SubjectKind.COLLECTIVE) if is_unit else self._read_kind(name, stated_kind)
@@ -470,7 +470,7 @@ class HistoryFormat:
         unit_finder = self.units
         section = texts.pop(SECTION, "")
         workplace = texts["workplace"].replace("\n", ", ")
-        if workplace and office_phrases.is_job_title(workplace) and not office_phrases.is_unit_name(workplace):
+        if workplace and job_titles.is_job_title(workplace) and not nominee_cells.is_unit_name(workplace):
             post, workplace = unit_finder.split_post(workplace)
             texts["post"] = texts["post"] or post
         elif not workplace:

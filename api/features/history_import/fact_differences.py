@@ -11,7 +11,7 @@ from suyton.domain.record.fact_acts import Subject
 from suyton.domain.record.identity import SubjectIdentity, build_name_key, format_birth
 from suyton.domain.record.record import Honour, Rating
 from suyton.domain.rules.award_rules import SubjectKind
-from suyton.domain.text.office_phrases import split_stage_names
+from suyton.domain.text.nominee_cells import split_stage_names
 
 MAX_DIFFERENCES_SHOWN = 500
 

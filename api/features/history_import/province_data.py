@@ -11,7 +11,8 @@ from api.features.list_import.messages import Localized
 from suyton.domain.names import fold_for_search
 from suyton.domain.record.identity import strip_collective_words
 from suyton.domain.rules.rulebook import AwardRule
-from suyton.domain.text.office_phrases import is_job_title, is_unit_name
+from suyton.domain.text.job_titles import is_job_title
+from suyton.domain.text.nominee_cells import is_unit_name
 from suyton.domain.text.parse_results import Read, Reading, get_value, guess_or_not_understood
 from suyton.domain.text.phrases import match_start, normalize_phrase, split_at_first_separator
 from suyton.domain.units.organisation import Province, get_responsible_province

@@ -41,8 +41,8 @@ from suyton.domain.features.history_import.phrases import (
     split_off_years,
 )
 from suyton.domain.record.earlier_awards import BODY_MARK, count_awards, depends_on_body, find_award_name, is_body_name
+from suyton.domain.text.award_phrases import normalize_award_phrase
 from suyton.domain.text.date_parsing import is_date_or_year, split_day_order
-from suyton.domain.text.office_phrases import normalize_award_phrase
 from suyton.domain.text.parse_results import NotUnderstood, Reading, get_value
 from suyton.domain.text.phrases import find_all, match_start, trim
 from suyton.domain.text.refusal_phrases import says_not_granted, says_revoked

@@ -24,7 +24,7 @@ from suyton.adapters.spreadsheets.remarks import to_question_text
 from suyton.adapters.spreadsheets.spreadsheet_format import RowPart
 from suyton.adapters.spreadsheets.table_finding import SheetRow, Table
 from suyton.domain.record.earlier_awards import find_award_name
-from suyton.domain.text.office_phrases import normalize_award_phrase
+from suyton.domain.text.award_phrases import normalize_award_phrase
 from suyton.domain.text.parse_results import Reading
 from suyton.domain.text.refusal_phrases import says_not_granted, says_revoked
 

@@ -14,7 +14,7 @@ from api.services.text_limits import MAX_LINE_LENGTH, MAX_TEXT_LENGTH, UNPRINTAB
 from api.services.texts.finding_text import format_refusal_facts
 from suyton.adapters.spreadsheets.score_sheet_reading import CellError
 from suyton.adapters.spreadsheets.spreadsheet_format import Question, SpreadsheetEntry
-from suyton.domain import accounts
+from suyton.domain.accounts import procedure as account_procedure
 from suyton.domain.audit import Receipt, hash_user_input
 from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.bulk_acts import BulkAct
@@ -219,7 +219,7 @@ async def run_import_steps(
         return receipts[-1] if receipts else None
 
     if kind == "people":  # a background task cannot ask for the passkey
-        accounts.PROCEDURE.check_proved(ctx.actor)
+        account_procedure.PROCEDURE.check_proved(ctx.actor)
     names = {str(index): step.names[0] for index, step in enumerate(steps)}
     bulk_act = BulkAct(
         id=derive_bulk_act_id(ctx.actor.account_id, key),

@@ -10,12 +10,12 @@ from api.features.list_import.proposal_columns import NAME_HEADINGS, NAME_PARTS,
 from suyton.adapters.spreadsheets.headings import Clues, normalize_heading_text
 from suyton.adapters.spreadsheets.spreadsheet_format import Column, FindCode, RowPart, SpreadsheetFormat
 from suyton.adapters.spreadsheets.user_mapping import SpreadsheetMapping
-from suyton.domain.accounts import Office
+from suyton.domain.accounts.state import Office
 from suyton.domain.authority import UNIT_LEVEL_ROLES, Role
 from suyton.domain.features.list_import.similar_names import SimilarUnitNames
 from suyton.domain.names import KnownNames, fix_all_caps
-from suyton.domain.text.office_phrases import (
-    guess_user_role,
+from suyton.domain.text.job_titles import guess_user_role
+from suyton.domain.text.nominee_cells import (
     has_several_names_or_remark,
     is_person_rather_than_unit,
     is_unit_name,

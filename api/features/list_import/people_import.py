@@ -16,7 +16,9 @@ from api.features.list_import.import_steps import (
 from api.features.list_import.people_columns import format_role_and_scope
 from suyton.adapters.spreadsheets.score_sheet_reading import CellError
 from suyton.adapters.spreadsheets.spreadsheet_format import ParsedSpreadsheet, Question, SpreadsheetEntry
-from suyton.domain.accounts import LOGIN_PATTERN, AdmitPerson, Appoint, Office, Person, PersonStage
+from suyton.domain.accounts.procedure import PersonStage
+from suyton.domain.accounts.requests import LOGIN_PATTERN, AdmitPerson, Appoint
+from suyton.domain.accounts.state import Office, Person
 from suyton.domain.authority import REQUIRED_ROLES, UNIT_LEVEL_ROLES, Role
 from suyton.domain.errors import DomainError, OfficeUnknown
 from suyton.domain.names import canonicalize_name, is_same_name, slugify_name

@@ -25,7 +25,7 @@ from suyton.domain.record.earlier_awards import count_awards
 from suyton.domain.record.identity import is_name_of_unit
 from suyton.domain.rules.award_rules import NON_UNIT_SUBJECT_KINDS, CommendationKind, Occupation, SubjectKind
 from suyton.domain.rules.rulebook import AwardRule
-from suyton.domain.text import office_phrases as phrases
+from suyton.domain.text import award_phrases, job_titles, nominee_cells
 from suyton.domain.text.date_parsing import read_birth
 from suyton.domain.text.parse_results import Guessed, Read, Reading, get_value
 from suyton.domain.text.phrases import find_all, match_start, match_whole, normalize_phrase
@@ -46,27 +46,29 @@ NAME_CLUES = Clues(
     lookalikes="họ (và )?tên (của )?(người )?(đứng đầu|đại diện|liên hệ|thủ trưởng|ký|lập|nhập)",
     parts=NAME_PARTS,
     fallbacks=("tập thể|cá nhân", "(tên )?(cơ quan )?đơn vị( được .*)?", "đối tượng"),
-    recognize=lambda text: phrases.is_person_name(text) or phrases.is_unit_name(text),
+    recognize=lambda text: nominee_cells.is_person_name(text) or nominee_cells.is_unit_name(text),
     outranks_fallbacks=lambda heading, text: (
-        not find_all(_OTHER_NAMES, heading) and phrases.is_person_rather_than_unit(text)
+        not find_all(_OTHER_NAMES, heading) and nominee_cells.is_person_rather_than_unit(text)
     ),
 )
 AWARD_CLUES = Clues(
     pattern="hình thức|danh hiệu|đề nghị( khen| tặng| công nhận| xét|$)|(mức|loại) khen|khen thưởng$",
-    read_label=phrases.get_label_if_names_award,
-    split=phrases.split_awards,
+    read_label=award_phrases.get_label_if_names_award,
+    split=award_phrases.split_awards,
     skips_earlier_years=True,
     tick_words=("đề nghị",),
 )
 _SUMMARY_CLUES = Clues(
     pattern="(tóm tắt |trích ngang |nội dung )?thành tích|tóm tắt|lý do|nội dung|trích yếu",
-    recognize=lambda text: text.count(" ") >= 3 and not (phrases.is_job_title(text) or phrases.is_person_name(text)),
+    recognize=lambda text: (
+        text.count(" ") >= 3 and not (job_titles.is_job_title(text) or nominee_cells.is_person_name(text))
+    ),
 )
 _AWARDING_BODY_CLUES = Clues(
     "cấp( khen| đề nghị| trình| quyết định| tặng|$)|(cơ quan|thẩm quyền) (khen|quyết định|tặng)"
 )
 POST_CLUES = Clues(
-    "chức (vụ|danh)|công việc|vị trí|nghề nghiệp|nhiệm vụ (được|chính|đảm)", recognize=phrases.is_job_title
+    "chức (vụ|danh)|công việc|vị trí|nghề nghiệp|nhiệm vụ (được|chính|đảm)", recognize=job_titles.is_job_title
 )
 _GROUNDS = "căn cứ|cơ sở đề nghị|điều kiện|tiêu chuẩn|thành tích|lý do"
 _NO_INITIATIVE = "0|(không|chưa)( có)?( sáng kiến)?|có sáng kiến"
@@ -134,7 +136,9 @@ def build_subject_kind_column(ctx: ColumnContext, choices: Mapping[str, str], na
         guess=partial(_guess_subject_kind, choices.values()),
         not_understood="cell_fault.no_subject_kind",
         clues=Clues(
-            "loại đối tượng", recognize=phrases.read_subject_kind_label, read_label=phrases.read_subject_kind_label
+            "loại đối tượng",
+            recognize=nominee_cells.read_subject_kind_label,
+            read_label=nominee_cells.read_subject_kind_label,
         ),
         derived_from=name_field,
         shown_under=name_field,
@@ -143,9 +147,9 @@ def build_subject_kind_column(ctx: ColumnContext, choices: Mapping[str, str], na
 
 def _guess_subject_kind(offered_kinds: Collection[str], text: str) -> str:
     """Guess the kind of recipient from a label such as “Khen thưởng cá nhân”, or from a name."""
-    if (kind := phrases.read_subject_kind_label(text)) in offered_kinds:
+    if (kind := nominee_cells.read_subject_kind_label(text)) in offered_kinds:
         return kind
-    reading = phrases.read_subject_kind(text)
+    reading = nominee_cells.read_subject_kind(text)
     return reading.value if isinstance(reading, Guessed) else ""
 
 
@@ -178,7 +182,7 @@ def list_proposal_columns(
             ctx.say("page.proposal.occupation"),
             width=30,
             choices=occupation_choices,
-            guess=phrases.guess_occupation,
+            guess=job_titles.guess_occupation,
             clues=Clues(recognize=occupation_choices.get),
             derived_from="post",
             asks_if_empty=True,
@@ -189,7 +193,7 @@ def list_proposal_columns(
             width=44,
             choices=build_choices("award", (rule.id for rule in rules)),
             is_needed=True,
-            guess=phrases.guess_award,
+            guess=award_phrases.guess_award,
             clues=AWARD_CLUES,
             asks_if_empty=True,
         ),
@@ -314,11 +318,11 @@ def _ignore_grounds(
     A column is ignored only if none of its sampled cells names the award that the spreadsheet's title proposes.
     """
     title = titles.get("award_id", "")
-    proposed_award_id = phrases.guess_award(title) if count_awards(title) == 1 else ""
+    proposed_award_id = award_phrases.guess_award(title) if count_awards(title) == 1 else ""
 
     def is_grounds(column: int) -> bool:
         words = header.normalize_heading(column)
-        award_ids = {phrases.guess_award(cell) for cell in samples.get(column, ())} - {""}
+        award_ids = {award_phrases.guess_award(cell) for cell in samples.get(column, ())} - {""}
         is_of_a_year = find_all(r"20\d\d", words) and not find_all("đề nghị", words)
         return bool(award_ids and proposed_award_id not in award_ids and (is_of_a_year or find_all(_GROUNDS, words)))
 
@@ -331,19 +335,19 @@ def _ignore_grounds(
 
 def _add_body_to_award(award: str, awarding_body: str, find_code: FindCode) -> str:
     """Append the awarding body to an award's name if needed. If the two conflict, join them with `UNCLEAR_MARK`."""
-    words = phrases.normalize_award_phrase(award)
+    words = award_phrases.normalize_award_phrase(award)
     name_match = match_start("bằng khen|cờ thi đua|kỷ niệm chương|chiến sĩ thi đua$", words)
     if not (name_match and awarding_body):
         return award
     if name_match[0] == words:
         return f"{award} {awarding_body}"
-    is_same_award = phrases.guess_award(f"{name_match[0]} {awarding_body}") == find_code("award_id", award)
+    is_same_award = award_phrases.guess_award(f"{name_match[0]} {awarding_body}") == find_code("award_id", award)
     return award if is_same_award else award + UNCLEAR_MARK + awarding_body
 
 
 def _has_doubtful_name(texts: Mapping[str, str], find_code: FindCode) -> bool:
     is_person = find_code("subject_kind", texts["subject_kind"]) == SubjectKind.INDIVIDUAL
-    return phrases.has_several_names_or_remark(texts["subject_name"], is_person=is_person)
+    return nominee_cells.has_several_names_or_remark(texts["subject_name"], is_person=is_person)
 
 
 def _row_lacks_award_and_summary(texts: Mapping[str, str], mapped: Collection[str]) -> bool:
@@ -398,11 +402,11 @@ class _ProposalRefiner:
         """Infer the kind of nominee from the name and post, preferring a kind that the award allows."""
         allowed_kinds = rule.subjects if rule else tuple(SubjectKind)
         if is_name_of_unit(name, [self.unit_name], "") and not stated_kind:
-            if SubjectKind.ENTERPRISE in allowed_kinds and phrases.is_unit_name(name):
-                return Read(phrases.guess_subject_kind(name))
+            if SubjectKind.ENTERPRISE in allowed_kinds and nominee_cells.is_unit_name(name):
+                return Read(nominee_cells.guess_subject_kind(name))
             return Read(SubjectKind.COLLECTIVE)
 
-        kind_from_name = phrases.read_subject_kind(name, stated_kind)
+        kind_from_name = nominee_cells.read_subject_kind(name, stated_kind)
         kind = get_value(kind_from_name)
         if stated_kind:
             return kind_from_name
@@ -410,9 +414,9 @@ class _ProposalRefiner:
             kind = SubjectKind.COLLECTIVE
 
         # A household goes by its head's name, and a name of two words may be a village's.
-        is_person = kind == SubjectKind.INDIVIDUAL and (len(name.split()) > 2 or phrases.is_job_title(post))
+        is_person = kind == SubjectKind.INDIVIDUAL and (len(name.split()) > 2 or job_titles.is_job_title(post))
         if SubjectKind.INDIVIDUAL in allowed_kinds:
-            has_post = kind in {"", SubjectKind.INDIVIDUAL} and phrases.is_job_title(post)
+            has_post = kind in {"", SubjectKind.INDIVIDUAL} and job_titles.is_job_title(post)
             return (
                 Read(kind or SubjectKind.INDIVIDUAL) if has_post or isinstance(kind_from_name, Read) else kind_from_name
             )
@@ -422,12 +426,12 @@ class _ProposalRefiner:
 
     def _normalise_individual_row(self, texts: dict[str, str], find_code: FindCode) -> None:
         """Sort the texts of a person's row into name, honorific, post, workplace (``address``) and occupation."""
-        person = phrases.split_person_cell(texts[NAME])
+        person = nominee_cells.split_person_cell(texts[NAME])
         texts[NAME] = person.name
         texts["honorific"] = texts["honorific"] or person.honorific
 
         post = person.post
-        if post and not phrases.is_job_title(post):
+        if post and not job_titles.is_job_title(post):
             texts["address"] = texts["address"] or post.replace("\n", ", ")
             post = ""
         post = (post if texts["post"] in post else texts["post"]).replace("\n", ", ")
@@ -438,7 +442,7 @@ class _ProposalRefiner:
         if not texts["occupation"]:
             # A job title such as “Giám đốc” (director) shows the occupation only together with the workplace.
             post_with_workplace = f"{post}, {texts['address'] or self.unit_name}"
-            needs_place = phrases.is_job_title(post) and not find_code("occupation", post)
+            needs_place = job_titles.is_job_title(post) and not find_code("occupation", post)
             texts["occupation"] = post_with_workplace if needs_place else post
 
         bare_post = re.sub(rf"(?i)(,| [-–]) {re.escape(self.unit_name)}$", "", post)

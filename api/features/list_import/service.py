@@ -17,7 +17,7 @@ from suyton.domain.audit import Receipt, hash_user_input
 from suyton.domain.bulk_acts import BulkAct
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import DossierIncomplete, ListChanged, ListFaulty
-from suyton.domain.text.office_phrases import read_title_school_year, read_title_years
+from suyton.domain.text.award_phrases import read_title_school_year, read_title_years
 
 ImportResult = Receipt | BulkAct | None
 """The last receipt, the progress of a background import, or None if nothing was new."""

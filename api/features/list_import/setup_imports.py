@@ -23,7 +23,7 @@ from suyton.adapters.spreadsheets.spreadsheet_format import (
 from suyton.adapters.spreadsheets.user_mapping import SpreadsheetMapping
 from suyton.domain.authority import Role
 from suyton.domain.errors import NotAuthorised, Unknown
-from suyton.domain.units.changes import UNIT_MANAGER_ROLES
+from suyton.domain.units.unit_procedure import UNIT_MANAGER_ROLES
 
 
 @dataclass(frozen=True)

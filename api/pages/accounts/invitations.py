@@ -13,7 +13,9 @@ from api.pages.base.form_parsing import AnyReceipt, Form
 from api.schemas.sessions import LinkShown
 from api.services.visibility import check_visible
 from api.web.routing import SnapshotRoute
-from suyton.domain.accounts import Person, PersonStage, RenewAccess
+from suyton.domain.accounts.procedure import PersonStage
+from suyton.domain.accounts.requests import RenewAccess
+from suyton.domain.accounts.state import Person
 from suyton.domain.authority import Role
 
 router = APIRouter(prefix="/people/invitations", route_class=SnapshotRoute)

@@ -51,19 +51,18 @@ from suyton.domain.decision.signing_mode import SigningMode
 from suyton.domain.decision.state import GOLDEN_BOOK_SERIES
 from suyton.domain.documents import DocumentKind, DraftPaper
 from suyton.domain.request import get_request_name
-from suyton.domain.units.document_settings import OwnOffice
-from suyton.domain.units.province_settings import (
-    ChooseReviewingBodies,
-    ChooseSigningMode,
+from suyton.domain.units.document_requests import (
     ContinueNumbers,
     DropTemplate,
     EnterOffice,
-    HandOver,
-    OnProvinceSettings,
     ShareRegister,
     UseTemplate,
     format_letterhead_setting,
 )
+from suyton.domain.units.document_settings import OwnOffice
+from suyton.domain.units.province_requests import HandOver
+from suyton.domain.units.province_settings import OnProvinceSettings
+from suyton.domain.units.signing_requests import ChooseReviewingBodies, ChooseSigningMode
 from suyton.papers.draft_samples import KINDS_WITH_SAMPLES
 from suyton.papers.issuing_office import LegalBasis
 

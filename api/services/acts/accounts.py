@@ -9,7 +9,8 @@ from api.services.acts.printable_text import check_names_printable
 from api.services.visibility import check_administers_account
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool
-from suyton.domain.accounts import AdmitPerson, OnPerson, Person, RenamePerson
+from suyton.domain.accounts.requests import AdmitPerson, OnPerson, RenamePerson
+from suyton.domain.accounts.state import Person
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import SYSTEM_ACTOR, Actor
 from suyton.ports import Rulebooks

@@ -18,7 +18,7 @@ from api.services.temporal.act_sender import ActSender, SentAct
 from api.services.visibility import load_colleague_as_actor
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool
-from suyton.domain.accounts import PersonStage
+from suyton.domain.accounts.procedure import PersonStage
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Role
 from suyton.domain.calendar import to_local_date

@@ -6,7 +6,7 @@ from functools import cached_property
 
 from suyton.adapters.persistence.accounts.directory import Accounts
 from suyton.adapters.persistence.case_queries import CaseQueries
-from suyton.domain.accounts import Office, list_assignable_offices
+from suyton.domain.accounts.state import Office, list_assignable_offices
 from suyton.domain.authority import BLOC_ROLES, UNIT_LEVEL_ROLES, Role
 from suyton.domain.calendar import end_of_day
 from suyton.domain.names import is_same_name

@@ -7,7 +7,7 @@ from functools import lru_cache
 from suyton.adapters.spreadsheets.column_guesses import NO_TICK, is_tick
 from suyton.adapters.spreadsheets.spreadsheet_format import Column
 from suyton.domain.names import fold_for_search
-from suyton.domain.text.office_phrases import split_person_cell
+from suyton.domain.text.nominee_cells import split_person_cell
 from suyton.domain.text.phrases import CACHED_TEXTS, trim, trim_name
 
 _LABELS = (

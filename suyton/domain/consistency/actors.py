@@ -12,9 +12,10 @@ from suyton.domain.authority import Actor, Appointment, Author, Role
 from suyton.domain.consistency import remedies
 from suyton.domain.decision.procedure import ISSUED_ON_PAPER
 from suyton.domain.invariants import Invariant, Violation
-from suyton.domain.units.changes import MERGED, PARENT_SET, format_unit_chain_name
+from suyton.domain.units.changes import format_unit_chain_name
 from suyton.domain.units.organisation import UnitEnding, UnitHistories, UnitHistory
 from suyton.domain.units.parents import derive_unit_roles, does_change_grant_role
+from suyton.domain.units.unit_procedure import MERGED, PARENT_SET
 
 DRAFTED = "standing:decision:drafted"
 FIRST_STEPS: Mapping[str, str] = {

@@ -5,7 +5,8 @@ from collections.abc import Collection, Iterable
 from enum import Enum, auto
 from functools import lru_cache
 
-from suyton.domain.text.office_phrases import ANY_AWARD, guess_award, is_unit_name, normalize_award_phrase
+from suyton.domain.text.award_phrases import ANY_AWARD, guess_award, normalize_award_phrase
+from suyton.domain.text.nominee_cells import is_unit_name
 from suyton.domain.text.parse_results import Guessed, NotUnderstood, Read, Reading
 from suyton.domain.text.phrases import (
     MAX_PHRASE_LENGTH,

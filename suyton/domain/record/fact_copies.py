@@ -11,7 +11,7 @@ from suyton.domain.names import fold_for_search
 from suyton.domain.record.fact_acts import JUDGED_FACT_STATUSES, FactStanding, RecordedFact
 from suyton.domain.record.record import Attestation, Fact, Honour, Initiative, Rating
 from suyton.domain.text.abbreviations import canonicalize_award_name
-from suyton.domain.text.office_phrases import guess_award
+from suyton.domain.text.award_phrases import guess_award
 
 
 def drop_copies(facts: Iterable[RecordedFact]) -> list[RecordedFact]:

@@ -6,7 +6,7 @@ a person.
 
 from functools import lru_cache
 
-from suyton.domain.text.office_phrases import ANY_AWARD, normalize_award_phrase
+from suyton.domain.text.award_phrases import ANY_AWARD, normalize_award_phrase
 from suyton.domain.text.phrases import CACHED_TEXTS, find_all, normalize_phrase
 
 _REVOKED = (

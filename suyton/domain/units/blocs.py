@@ -15,8 +15,9 @@ from suyton.domain.errors import ChangeGivesOwnRole, LeaderIsAlsoDeputy, MemberE
 from suyton.domain.exception_kinds import USUAL
 from suyton.domain.names import is_same_name
 from suyton.domain.procedure import Act, Procedure, Scopes, Step, build_audit_entry, define_transition
-from suyton.domain.units.changes import UNIT_MANAGER_ROLES, build_role_scopes
+from suyton.domain.units.changes import build_role_scopes
 from suyton.domain.units.organisation import Bloc, BlocYear, UnitHistories
+from suyton.domain.units.unit_procedure import UNIT_MANAGER_ROLES
 
 
 class BlocYearStage(StrEnum):

@@ -2,10 +2,9 @@
 
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
-from datetime import UTC, date, datetime
+from datetime import date
 
-from suyton.domain.authority import UNIT_LEVEL_ROLES, Appointment, Role, build_bloc_year_scope
-from suyton.domain.calendar import start_of_day
+from suyton.domain.authority import Role
 from suyton.domain.errors import UnitDissolved, UnitMerged, Unknown
 from suyton.domain.rules.award_rules import Station, UnitKind
 
@@ -272,95 +271,3 @@ class UnitHistories:
         if not successor_id:
             raise UnitDissolved(unit=name, day=ended_on)
         raise UnitMerged(unit=name, day=ended_on, successor=self.get_history(successor_id).name_on(day))
-
-
-def derive_merged_unit_roles(appointments: Iterable[Appointment], units: UnitHistories) -> tuple[Appointment, ...]:
-    """Derive, from each appointment at a unit, the same appointment at every unit that was merged into it."""
-    derived_appointments = []
-    for appointment in appointments:
-        if appointment.role in UNIT_LEVEL_ROLES:
-            for unit_id, merged_at in _iter_merged_units(units, appointment.scope_id):
-                valid_from = max(appointment.valid_from, merged_at)
-                derived_appointments.append(replace(appointment, scope_id=unit_id, valid_from=valid_from))
-    return tuple(derived_appointments)
-
-
-def derive_merged_province_roles(
-    appointments: Iterable[Appointment], provinces: Mapping[str, Province]
-) -> tuple[Appointment, ...]:
-    """Derive, from each appointment at a province, the same appointment at every province that was merged into it."""
-    derived_appointments = []
-    for province in provinces.values():
-        if not province.merged_on:
-            continue
-
-        merged_at = local_midnight_in_utc(province.merged_on)
-        successor = get_responsible_province(provinces, province.id)
-        scope_pairs = zip(province.province_level_scope_ids, successor.province_level_scope_ids, strict=True)
-        for merged_scope_id, successor_scope_id in scope_pairs:
-            derived_appointments += [
-                replace(appointment, scope_id=merged_scope_id, valid_from=max(appointment.valid_from, merged_at))
-                for appointment in appointments
-                if appointment.scope_id == successor_scope_id
-            ]
-    return tuple(derived_appointments)
-
-
-def derive_bloc_roles(
-    appointments: Iterable[Appointment], years: Iterable[BlocYear], units: UnitHistories = UnitHistories()
-) -> tuple[Appointment, ...]:
-    """Derive yearly bloc leader and deputy appointments from a user's unit officer roles.
-
-    An appointment ends when its unit is dissolved, or merged into a unit outside the bloc. If the leader leaves in
-    this way, the deputy leads until the standing body names another leader.
-    """
-    officer_appointments = [appointment for appointment in appointments if appointment.role is Role.UNIT_OFFICER]
-    bloc_appointments = []
-    for bloc_year in years:
-        leader_id = bloc_year.leader_unit_id
-        deputy_id = bloc_year.deputy_unit_id
-        posts = [(Role.BLOC_LEADER, leader_id, _EVER), (Role.BLOC_DEPUTY, deputy_id, _EVER)]
-        if vacant_from := _find_time_of_leaving(units, bloc_year, leader_id):
-            posts.append((Role.BLOC_LEADER, deputy_id, vacant_from))
-
-        for role, unit_id, held_from in posts:
-            for appointment in officer_appointments:
-                if appointment.scope_id != unit_id:
-                    continue
-                leaves_at = _find_time_of_leaving(units, bloc_year, unit_id)
-                bloc_appointment = replace(
-                    appointment,
-                    role=role,
-                    scope_id=build_bloc_year_scope(bloc_year.bloc_id, bloc_year.year),
-                    valid_from=max(appointment.valid_from, held_from),
-                    valid_to=min(filter(None, (appointment.valid_to, leaves_at)), default=None),
-                )
-                bloc_appointments.append(bloc_appointment)
-    return tuple(bloc_appointments)
-
-
-_EVER = datetime.min.replace(tzinfo=UTC)
-
-
-def _find_time_of_leaving(units: UnitHistories, year: BlocYear, unit_id: str) -> datetime | None:
-    ending = units.by_id[unit_id].ending if unit_id in units.by_id else None
-    return (
-        local_midnight_in_utc(ending.ended_on) if ending and ending.successor_id not in year.member_unit_ids else None
-    )
-
-
-def _iter_merged_units(
-    units: UnitHistories, unit_id: str, since: datetime | None = None
-) -> Iterator[tuple[str, datetime]]:
-    """Yield the units merged into this one, directly or not, with the effective time."""
-    for unit in units.list_units_merged_into(unit_id):
-        if unit.ending is None:
-            continue
-        merged_at = local_midnight_in_utc(unit.ending.ended_on)
-        effective_at = merged_at if since is None else max(since, merged_at)
-        yield unit.unit_id, effective_at
-        yield from _iter_merged_units(units, unit.unit_id, effective_at)
-
-
-def local_midnight_in_utc(day: date) -> datetime:
-    return start_of_day(day).astimezone(UTC)

@@ -7,14 +7,14 @@ from suyton.domain import errors
 from suyton.domain.endpoint import Endpoint
 from suyton.domain.request import BaseRequest, Id, Line, Reason, Text, Year
 from suyton.domain.rules.award_rules import UnitKind
-from suyton.domain.units import blocs, changes
+from suyton.domain.units import blocs, unit_procedure
 
 _NAME_REFUSALS = (errors.CharacterUnprintable, errors.NameHasLineBreak)
 _CHANGE_REFUSALS = (errors.ChangeIncomplete, errors.ChangeTooEarly, *_NAME_REFUSALS)
 
 
 class OnUnit(BaseRequest):
-    procedure = changes.PROCEDURE
+    procedure = unit_procedure.PROCEDURE
     refusals = [errors.WrongStage]
 
 

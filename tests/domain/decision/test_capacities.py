@@ -18,14 +18,8 @@ from suyton.domain.units.blocs import (
     set_bloc_leaders_and_members,
 )
 from suyton.domain.units.changes import build_role_scopes
-from suyton.domain.units.organisation import (
-    BlocYear,
-    UnitEnding,
-    UnitHistories,
-    UnitHistory,
-    derive_bloc_roles,
-    derive_merged_unit_roles,
-)
+from suyton.domain.units.derived_roles import derive_bloc_roles, derive_merged_unit_roles
+from suyton.domain.units.organisation import BlocYear, UnitEnding, UnitHistories, UnitHistory
 from tests.domain import cases
 from tests.domain.cases import BLOC, BODY, NOW, build_act, build_actor
 

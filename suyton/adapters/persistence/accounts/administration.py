@@ -35,18 +35,12 @@ from suyton.adapters.persistence.tables.organisation import (
     UnitRow,
 )
 from suyton.adapters.persistence.transactions import Queries, require_found
-from suyton.domain.accounts import (
-    APPOINTED_TAG,
-    DISMISSED_TAG,
-    AdmitPerson,
-    Appoint,
-    DismissPerson,
-    EnterAbsence,
+from suyton.domain.accounts.last_working_day import PlannedLeaving
+from suyton.domain.accounts.procedure import APPOINTED_TAG, DISMISSED_TAG, PersonStage
+from suyton.domain.accounts.requests import AdmitPerson, Appoint, DismissPerson, EnterAbsence, OnPerson, ReadmitPerson
+from suyton.domain.accounts.state import (
     Office,
-    OnPerson,
     Person,
-    PersonStage,
-    ReadmitPerson,
     Substitute,
     Successor,
     account_chain_id,
@@ -55,7 +49,6 @@ from suyton.domain.accounts import (
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import SINGLE_HOLDER_ROLES, Appointment, extract_bloc_id
 from suyton.domain.errors import LoginTaken, OfficeUnknown, SubstituteAway, SubstituteUnfit, Unknown
-from suyton.domain.last_working_day import PlannedLeaving
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.text.sort_keys import vietnamese_sort_key
 from suyton.domain.units.organisation import Province

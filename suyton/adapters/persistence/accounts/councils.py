@@ -11,7 +11,7 @@ from suyton.adapters.persistence.mapping import bundle_columns, from_row
 from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.persistence.tables.cases import SittingRow
 from suyton.adapters.persistence.tables.organisation import AccountRow, AppointmentRow, CouncilRow
-from suyton.domain.accounts import Office, account_chain_id
+from suyton.domain.accounts.state import Office, account_chain_id
 from suyton.domain.audit import STAND_IN_ACCOUNT_FACT
 from suyton.domain.authority import Appointment, Role
 from suyton.domain.calendar import start_of_day

@@ -43,15 +43,8 @@ from suyton.domain.namesakes import group_namesakes, tell_namesakes_apart
 from suyton.domain.procedure import Act, Step
 from suyton.domain.sitting.state import Sitting
 from suyton.domain.text.sort_keys import vietnamese_sort_key
-from suyton.domain.units.organisation import (
-    BlocYear,
-    Council,
-    Province,
-    UnitHistories,
-    derive_bloc_roles,
-    derive_merged_province_roles,
-    derive_merged_unit_roles,
-)
+from suyton.domain.units.derived_roles import derive_bloc_roles, derive_merged_province_roles, derive_merged_unit_roles
+from suyton.domain.units.organisation import BlocYear, Council, Province, UnitHistories
 from suyton.domain.units.parents import derive_child_unit_roles
 from suyton.domain.units.province_settings import sync_council_members
 

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from suyton.domain.accounts import Person, account_chain_id
+from suyton.domain.accounts.state import Person, account_chain_id
 from suyton.domain.audit import Entry
 from suyton.domain.authority import Role
 from suyton.domain.calendar import to_local_date

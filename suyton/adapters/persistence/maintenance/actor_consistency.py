@@ -13,7 +13,8 @@ from suyton.adapters.persistence.organisation.unit_histories import read_unit_hi
 from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow, RoundRow
 from suyton.adapters.persistence.tables.organisation import AppointmentRow, AssignmentRow
-from suyton.domain.accounts import ABSENCE_TAG, APPOINTED_TAG, account_chain_id
+from suyton.domain.accounts.procedure import ABSENCE_TAG, APPOINTED_TAG
+from suyton.domain.accounts.state import account_chain_id
 from suyton.domain.audit import IN_PLACE_OF_FACT, Entry
 from suyton.domain.authority import UNIT_LEVEL_ROLES, Appointment, Role
 from suyton.domain.chains import parse_chain
@@ -22,8 +23,9 @@ from suyton.domain.consistency.actors import Appointments, OfficerAct, ParentAct
 from suyton.domain.decision import signing_assignments
 from suyton.domain.decision.procedure import SIGNED_STAGES
 from suyton.domain.invariants import Invariant, Violation
-from suyton.domain.units.changes import MERGED, PARENT_NAME_FACT, PARENT_SET, RESPELLED, TAKEN_BACK, UnitAct
+from suyton.domain.units.changes import PARENT_NAME_FACT
 from suyton.domain.units.organisation import UnitEnding
+from suyton.domain.units.unit_procedure import MERGED, PARENT_SET, RESPELLED, TAKEN_BACK, UnitAct
 
 _IN_PLACE_OF = EntryRow.facts[IN_PLACE_OF_FACT].as_string()
 

@@ -46,7 +46,7 @@ from suyton.domain.request import check_expected_revision
 from suyton.domain.round.members import describe_bloc_year
 from suyton.domain.round.state import BlocRound, build_round_id
 from suyton.domain.rules.award_rules import UnitKind
-from suyton.domain.units import blocs
+from suyton.domain.units import blocs, unit_procedure
 from suyton.domain.units import changes as unit_changes
 from suyton.domain.units.blocs import BlocYearStage
 from suyton.domain.units.changes import build_role_scopes
@@ -93,7 +93,7 @@ class Units(Queries):
                 unit_fields = {name: value for name, value in asdict(unit).items() if value is not None}
                 act = Act(key, actor, at, asked=hash_user_input(unit_fields, decision_number))
                 head = lock_audit_chain(session, chain)
-                receipt = find_receipt_by_key(session, chain, unit_changes.FOUNDED, act)
+                receipt = find_receipt_by_key(session, chain, unit_procedure.FOUNDED, act)
                 if receipt is None:
                     name_conflicts = name_index.find_conflicts(unit)
                     standing_body_id = province.standing_body_id
@@ -126,7 +126,7 @@ class Units(Queries):
         act = Act(key, actor, at, asked=hash_user_input(kind))
         with self._transactions.open_write_session() as session:
             province = _lock_and_get_province(session, session.get(UnitRow, unit_id))
-            if receipt := find_receipt_by_key(session, chain, unit_changes.CLASSIFIED, act):
+            if receipt := find_receipt_by_key(session, chain, unit_procedure.CLASSIFIED, act):
                 return receipt
 
             role_scopes = build_role_scopes(province.standing_body_id, province.id)
@@ -140,7 +140,7 @@ class Units(Queries):
         act = Act(key, actor, at, asked=hash_user_input(parent_id))
         with self._transactions.open_write_session() as session:
             province = _lock_and_get_province(session, session.get(UnitRow, unit_id))
-            if receipt := find_receipt_by_key(session, chain, unit_changes.PARENT_SET, act):
+            if receipt := find_receipt_by_key(session, chain, unit_procedure.PARENT_SET, act):
                 return receipt
 
             histories_by_unit_id = read_unit_histories(session).by_id
@@ -163,7 +163,7 @@ class Units(Queries):
         act = Act(key, actor, at, asked=hash_user_input(name, short_name))
         with self._transactions.open_write_session() as session:
             province = _lock_and_get_province(session, session.get(UnitRow, unit_id))
-            if receipt := find_receipt_by_key(session, chain, unit_changes.RESPELLED, act):
+            if receipt := find_receipt_by_key(session, chain, unit_procedure.RESPELLED, act):
                 return receipt
 
             role_scopes = build_role_scopes(province.standing_body_id, province.id)
@@ -187,7 +187,7 @@ class Units(Queries):
 
         row = to_row(name, UnitNameRow, unit_id=unit_id)
         act = Act(key, actor, at, asked=hash_user_input(name))
-        return self._record_unit_change(unit_id, unit_changes.RENAMED, apply_rename, row, act)
+        return self._record_unit_change(unit_id, unit_procedure.RENAMED, apply_rename, row, act)
 
     def merge_or_dissolve(
         self,
@@ -201,7 +201,7 @@ class Units(Queries):
         """End a unit: merge it into the ending's successor, or dissolve it if the ending names none."""
         is_merger = ending.successor_id != ""
         end_unit = unit_changes.merge_unit if is_merger else unit_changes.dissolve_unit
-        tag = unit_changes.MERGED if is_merger else unit_changes.DISSOLVED
+        tag = unit_procedure.MERGED if is_merger else unit_procedure.DISSOLVED
 
         def apply_ending(units: UnitHistories, standing_body_id: str, act: Act) -> Step[UnitHistory]:
             return end_unit(units, unit_id, ending, standing_body_id, act)
@@ -217,7 +217,7 @@ class Units(Queries):
         act = Act(key, actor, at, reason, asked=hash_user_input(reason))
         with self._transactions.open_write_session() as session:
             standing_body_id = _lock_and_get_province(session, session.get(UnitRow, unit_id)).standing_body_id
-            if receipt := find_receipt_by_key(session, chain, unit_changes.TAKEN_BACK, act):
+            if receipt := find_receipt_by_key(session, chain, unit_procedure.TAKEN_BACK, act):
                 return receipt
 
             units = read_unit_histories(session)

@@ -3,7 +3,7 @@
 from datetime import date
 
 from suyton.adapters.persistence.database import Database
-from suyton.domain.accounts import AdmitPerson, EnterAbsence
+from suyton.domain.accounts.requests import AdmitPerson, EnterAbsence
 from suyton.domain.ballot.ballot import Choice
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.units.organisation import Bloc, BlocYear, Province, Unit, UnitEnding, UnitName

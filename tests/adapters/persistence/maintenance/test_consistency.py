@@ -12,7 +12,7 @@ from suyton.adapters.persistence.maintenance.data_repairs import BrokenChain
 from suyton.adapters.persistence.tables.audit_log import NoticeRow, TaskRow
 from suyton.adapters.persistence.tables.ballots import RollRow
 from suyton.adapters.persistence.tables.records import FactRow, SubjectRow
-from suyton.domain.accounts import ABSENCE_TAG, APPOINTED_TAG
+from suyton.domain.accounts.procedure import ABSENCE_TAG, APPOINTED_TAG
 from suyton.domain.authority import Appointment, Role
 from suyton.domain.ballot.ballot import Choice
 from suyton.domain.consistency import remedies

@@ -14,7 +14,7 @@ from suyton.adapters.features.email import sender
 from suyton.adapters.features.email.sender import SmtpMailer, SmtpServer
 from suyton.adapters.persistence.cases.stored_tasks import replace_tasks
 from suyton.adapters.persistence.database import Database
-from suyton.domain.accounts import DismissPerson
+from suyton.domain.accounts.requests import DismissPerson
 from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.email_preferences import EmailFrequency, EmailPreferences

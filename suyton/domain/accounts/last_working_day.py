@@ -4,7 +4,8 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from datetime import date, datetime, timedelta
 
-from suyton.domain.accounts import DismissPerson, Office, OnPerson, Person, ReadmitPerson, Relieve, Successor
+from suyton.domain.accounts.requests import DismissPerson, OnPerson, ReadmitPerson, Relieve
+from suyton.domain.accounts.state import Office, Person, Successor
 from suyton.domain.audit import Entry
 from suyton.domain.authority import Appointment
 from suyton.domain.calendar import start_of_day, to_local_date

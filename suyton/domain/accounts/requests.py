@@ -1,201 +1,40 @@
-"""User accounts and their offices (roles), managed by the province's administrators.
+"""The acts on an account and its roles.
 
-Every change of an office is in the audit log. Nobody changes their own: that takes another
-administrator. An account is never deleted, since the audit log refers to it.
-
-Bloc leader and deputy are not offices: they are derived from the bloc's year.
+Every change of a role is in the audit log. Nobody changes their own: that takes another administrator. An account is
+never deleted, since the audit log refers to it.
 """
 
 import re
-from collections.abc import Collection, Iterable, Iterator
-from dataclasses import dataclass, replace
+from collections.abc import Iterable, Iterator
+from dataclasses import replace
 from datetime import date, datetime, timedelta
-from enum import StrEnum
 from typing import Any, ClassVar
 
 from suyton.domain import errors
+from suyton.domain.accounts.procedure import (
+    ABSENCE_TAG,
+    PROCEDURE,
+    PersonStage,
+)
+from suyton.domain.accounts.state import (
+    Office,
+    Person,
+    Substitute,
+    Successor,
+    has_appointment_ended,
+    overlaps_period,
+    parse_role_and_scope,
+)
 from suyton.domain.audit import Entry
-from suyton.domain.authority import OPERATOR_ROLES, ROLE_PROPERTIES, STAND_IN_ROLES, Appointment, Role, ScopeKind
+from suyton.domain.authority import STAND_IN_ROLES, Appointment, Role
 from suyton.domain.calendar import check_deadline_in_future, start_of_day, to_local_date
 from suyton.domain.endpoint import Endpoint
-from suyton.domain.exception_kinds import USUAL
-from suyton.domain.procedure import Act, Change, Permit, Procedure, Scopes, define_transition
+from suyton.domain.procedure import Act, Change, Permit, Scopes
 from suyton.domain.request import Reason, Remark, Request
 from suyton.domain.rules.rulebook import Rulebook
-from suyton.domain.units.organisation import Province
-
-
-class PersonStage(StrEnum):
-    NEW = "new"
-    AT_WORK = "at_work"
-    GONE = "gone"
-
-
-class PersonAct(StrEnum):
-    ADMIT = "admit_person"
-    RENAME = "rename_person"
-    APPOINT = "appoint"
-    RELIEVE = "relieve"
-    RENEW_ACCESS = "renew_access"
-    LEAVE = "enter_absence"
-    COME_BACK = "end_absence"
-    DISMISS = "dismiss_person"
-    READMIT = "readmit_person"
-
-
-_ADMINISTRATOR = (Role.ADMINISTRATOR,)
-_APPOINTING_ROLES = (Role.ADMINISTRATOR, Role.PROCESS)
-"""PROCESS assigns an identity provider's roles, and resets passwords for ``suyton access``."""
-_ABSENCE_ENTERING_ROLES = (Role.ADMINISTRATOR, *STAND_IN_ROLES)
-ABSENCE_TAG = "account:absence:entered"
-DISMISSED_TAG = "administrator:account:closed"
-APPOINTED_TAG = "administrator:office:given"
-
-# fmt: off
-PROCEDURE: Procedure[PersonAct, PersonStage] = Procedure(
-    "account",
-    (
-        define_transition(
-            PersonAct.ADMIT, at={PersonStage.NEW}, to=PersonStage.AT_WORK, by=_ADMINISTRATOR,
-            tag="administrator:account:admitted", departure=USUAL,
-        ),
-        define_transition(
-            PersonAct.RENAME, at={PersonStage.AT_WORK}, by=_ADMINISTRATOR,
-            tag="administrator:account:renamed", departure=USUAL,
-        ),
-        define_transition(
-            PersonAct.APPOINT, at={PersonStage.AT_WORK}, by=_APPOINTING_ROLES,
-            tag=APPOINTED_TAG, departure=USUAL,
-        ),
-        define_transition(
-            PersonAct.RELIEVE, at={PersonStage.AT_WORK}, by=_APPOINTING_ROLES,
-            tag="administrator:office:ended", needs_reason=True, departure=USUAL,
-        ),
-        define_transition(
-            PersonAct.RENEW_ACCESS, at={PersonStage.AT_WORK}, by=_APPOINTING_ROLES,
-            tag="administrator:access:renewed", needs_reason=True, departure=USUAL,
-        ),
-        define_transition(
-            PersonAct.LEAVE, at={PersonStage.AT_WORK}, by=_ABSENCE_ENTERING_ROLES,
-            tag=ABSENCE_TAG, needs_reason=True, departure=USUAL,
-        ),
-        define_transition(
-            PersonAct.COME_BACK, at={PersonStage.AT_WORK}, by=_ABSENCE_ENTERING_ROLES,
-            tag="account:absence:ended", departure=USUAL,
-        ),
-        define_transition(
-            PersonAct.DISMISS, at={PersonStage.AT_WORK}, to=PersonStage.GONE, by=_ADMINISTRATOR,
-            tag=DISMISSED_TAG, needs_reason=True, departure=USUAL,
-        ),
-        define_transition(
-            PersonAct.READMIT, at={PersonStage.GONE, PersonStage.AT_WORK}, to=PersonStage.AT_WORK, by=_ADMINISTRATOR,
-            tag="administrator:account:reopened", needs_reason=True, departure=USUAL,
-        ),
-    ),
-    binds=True,
-)
-# fmt: on
 
 LOGIN_PATTERN = re.compile(r"[a-z0-9](?:[a-z0-9.@_-]{1,62}[a-z0-9])")
 """A login that can be typed on any keyboard and is safe in a URL."""
-
-
-@dataclass(frozen=True)
-class Office:
-    """A role and its scope, written ``records_clerk/bac-kan``."""
-
-    role: Role
-    scope_id: str
-
-    def __str__(self) -> str:
-        return f"{self.role.value}/{self.scope_id}"
-
-    def matches_appointment(self, appointment: Appointment) -> bool:
-        return (appointment.role, appointment.scope_id) == (self.role, self.scope_id)
-
-
-def list_assignable_offices(province: Province, unit_ids: Collection[str]) -> list[Office]:
-    """List the offices of the province, its standing body, its council and each unit, and then the operators'."""
-    body_ids = dict.fromkeys((province.standing_body_id, *unit_ids))  # the standing body may be a unit too
-    scopes = [
-        (ScopeKind.PROVINCE, province.id),
-        (ScopeKind.STANDING_BODY, province.standing_body_id),
-        (ScopeKind.COUNCIL, province.council_id),
-        *((ScopeKind.UNIT, unit_id) for unit_id in unit_ids),
-        *((ScopeKind.STANDING_BODY_OR_UNIT, body_id) for body_id in body_ids),
-    ]
-    offices = []
-    for kind, scope_id in scopes:
-        offices += [Office(role, scope_id) for role, row in ROLE_PROPERTIES.items() if row.scope is kind]
-    return sorted(offices, key=lambda office: office.role in OPERATOR_ROLES)
-
-
-@dataclass(frozen=True)
-class Substitute:
-    """The person who holds one of an absent person's offices, and for which period."""
-
-    account_id: str
-    held: Appointment
-
-
-@dataclass(frozen=True)
-class Successor:
-    """The person who takes over an office from somebody who leaves."""
-
-    office: str
-    account_id: str
-
-
-@dataclass(frozen=True)
-class Person:
-    """An account, and all offices that its holder has, had or will have."""
-
-    id: str
-    login: str
-    name: str
-    province_id: str
-    """The province whose administrators manage the account."""
-    stage: PersonStage
-    stage_since: datetime
-    offices: tuple[Appointment, ...] = ()
-    stand_ins: tuple[Substitute, ...] = ()
-    """The substitutes of all recorded absences."""
-    has_password: bool = False
-    """Whether the user has chosen a password; until then they have an invitation link."""
-    closes_at: datetime | None = None
-    """When the account closes automatically, if a future last day is set."""
-    revision: int = 0
-
-    @property
-    def chain(self) -> str:
-        return account_chain_id(self.id)
-
-    def list_unexpired_appointments(self, at: datetime) -> tuple[Appointment, ...]:
-        return tuple(appointment for appointment in self.offices if not _has_appointment_ended(appointment, at))
-
-    def list_stand_in_duties(self, at: datetime) -> tuple[Appointment, ...]:
-        """List the roles that this person holds, or will hold, in the place of somebody absent."""
-        return tuple(appointment for appointment in self.list_unexpired_appointments(at) if appointment.in_place_of)
-
-    def may_stand_in_for(self, absent: "Person", at: datetime) -> bool:
-        """Return whether this person may substitute for ``absent``. Auditors and administrators may not."""
-        return (
-            (self.id != absent.id and self.province_id == absent.province_id)
-            and self.stage is PersonStage.AT_WORK
-            and not any(appointment.role in OPERATOR_ROLES for appointment in self.list_unexpired_appointments(at))
-        )
-
-    def is_absent_during(self, begins: datetime, ends: datetime) -> bool:
-        """Return whether the person is absent, or has left, at any time in this period."""
-        has_left = self.closes_at is not None and self.closes_at < ends
-        return has_left or any(_overlaps_period(stand_in.held, begins, ends) for stand_in in self.stand_ins)
-
-    def list_unexpired_substitutes(self, at: datetime) -> tuple[Substitute, ...]:
-        return tuple(stand_in for stand_in in self.stand_ins if not _has_appointment_ended(stand_in.held, at))
-
-
-def account_chain_id(account_id: str) -> str:
-    return f"account:{account_id}"
 
 
 class OnPerson(Request[Person]):
@@ -493,14 +332,6 @@ REQUESTS: tuple[type[OnPerson], ...] = (
 )
 
 
-def parse_role_and_scope(text: str) -> Office:
-    """Parse a text such as ``records_clerk/bac-kan``; raise RoleNotHeld for anything else."""
-    role, _, scope_id = text.partition("/")
-    if role not in set(Role) or not scope_id:
-        raise errors.RoleNotHeld(name=text)
-    return Office(Role(role), scope_id)
-
-
 _DAY = timedelta(days=1)
 
 
@@ -531,7 +362,7 @@ def _add_appointment(
         check_deadline_in_future(ends_at, begins_at)
 
     if any(
-        office.matches_appointment(appointment) and _overlaps_period(appointment, begins_at, ends_at)
+        office.matches_appointment(appointment) and overlaps_period(appointment, begins_at, ends_at)
         for appointment in case.offices
     ):
         raise errors.RoleAlreadyHeld(name=case.name)
@@ -592,7 +423,7 @@ def _trim_overlapping_absences(
     ``at``.
     """
     for stand_in in stand_ins:
-        if not _overlaps_period(stand_in.held, begins_at, ends_at):
+        if not overlaps_period(stand_in.held, begins_at, ends_at):
             yield stand_in
         elif stand_in.held.valid_from < at:
             yield replace(stand_in, held=replace(stand_in.held, valid_to=begins_at))
@@ -600,16 +431,6 @@ def _trim_overlapping_absences(
 
 def _end_appointment_at(appointment: Appointment, at: datetime) -> Appointment | None:
     """Return the appointment ended by ``at``, or None if it has not begun by then."""
-    if _has_appointment_ended(appointment, at):
+    if has_appointment_ended(appointment, at):
         return appointment
     return replace(appointment, valid_to=at) if appointment.valid_from < at else None
-
-
-def _has_appointment_ended(appointment: Appointment, at: datetime) -> bool:
-    return appointment.valid_to is not None and appointment.valid_to <= at
-
-
-def _overlaps_period(appointment: Appointment, begins: datetime, ends: datetime | None) -> bool:
-    return (ends is None or appointment.valid_from < ends) and (
-        appointment.valid_to is None or begins < appointment.valid_to
-    )

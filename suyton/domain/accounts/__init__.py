@@ -1,0 +1,1 @@
+"""User accounts and their roles, managed by the province's administrators."""

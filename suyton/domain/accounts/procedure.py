@@ -1,0 +1,79 @@
+"""The acts on an account, and the table of who may do them."""
+
+from enum import StrEnum
+
+from suyton.domain.authority import STAND_IN_ROLES, Role
+from suyton.domain.exception_kinds import USUAL
+from suyton.domain.procedure import Procedure, define_transition
+
+
+class PersonStage(StrEnum):
+    NEW = "new"
+    AT_WORK = "at_work"
+    GONE = "gone"
+
+
+class PersonAct(StrEnum):
+    ADMIT = "admit_person"
+    RENAME = "rename_person"
+    APPOINT = "appoint"
+    RELIEVE = "relieve"
+    RENEW_ACCESS = "renew_access"
+    LEAVE = "enter_absence"
+    COME_BACK = "end_absence"
+    DISMISS = "dismiss_person"
+    READMIT = "readmit_person"
+
+
+_ADMINISTRATOR = (Role.ADMINISTRATOR,)
+_APPOINTING_ROLES = (Role.ADMINISTRATOR, Role.PROCESS)
+"""PROCESS assigns an identity provider's roles, and resets passwords for ``suyton access``."""
+_ABSENCE_ENTERING_ROLES = (Role.ADMINISTRATOR, *STAND_IN_ROLES)
+ABSENCE_TAG = "account:absence:entered"
+DISMISSED_TAG = "administrator:account:closed"
+APPOINTED_TAG = "administrator:office:given"
+
+# fmt: off
+PROCEDURE: Procedure[PersonAct, PersonStage] = Procedure(
+    "account",
+    (
+        define_transition(
+            PersonAct.ADMIT, at={PersonStage.NEW}, to=PersonStage.AT_WORK, by=_ADMINISTRATOR,
+            tag="administrator:account:admitted", departure=USUAL,
+        ),
+        define_transition(
+            PersonAct.RENAME, at={PersonStage.AT_WORK}, by=_ADMINISTRATOR,
+            tag="administrator:account:renamed", departure=USUAL,
+        ),
+        define_transition(
+            PersonAct.APPOINT, at={PersonStage.AT_WORK}, by=_APPOINTING_ROLES,
+            tag=APPOINTED_TAG, departure=USUAL,
+        ),
+        define_transition(
+            PersonAct.RELIEVE, at={PersonStage.AT_WORK}, by=_APPOINTING_ROLES,
+            tag="administrator:office:ended", needs_reason=True, departure=USUAL,
+        ),
+        define_transition(
+            PersonAct.RENEW_ACCESS, at={PersonStage.AT_WORK}, by=_APPOINTING_ROLES,
+            tag="administrator:access:renewed", needs_reason=True, departure=USUAL,
+        ),
+        define_transition(
+            PersonAct.LEAVE, at={PersonStage.AT_WORK}, by=_ABSENCE_ENTERING_ROLES,
+            tag=ABSENCE_TAG, needs_reason=True, departure=USUAL,
+        ),
+        define_transition(
+            PersonAct.COME_BACK, at={PersonStage.AT_WORK}, by=_ABSENCE_ENTERING_ROLES,
+            tag="account:absence:ended", departure=USUAL,
+        ),
+        define_transition(
+            PersonAct.DISMISS, at={PersonStage.AT_WORK}, to=PersonStage.GONE, by=_ADMINISTRATOR,
+            tag=DISMISSED_TAG, needs_reason=True, departure=USUAL,
+        ),
+        define_transition(
+            PersonAct.READMIT, at={PersonStage.GONE, PersonStage.AT_WORK}, to=PersonStage.AT_WORK, by=_ADMINISTRATOR,
+            tag="administrator:account:reopened", needs_reason=True, departure=USUAL,
+        ),
+    ),
+    binds=True,
+)
+# fmt: on

@@ -1,0 +1,175 @@
+"""The acts that create a province, seat its council, require passkeys and hand dossiers to the archive.
+
+The holder of the first invitation link of an empty database creates the province and becomes its administrator.
+`REQUESTS` also lists the acts of `document_requests.py` and `signing_requests.py`.
+"""
+
+from dataclasses import replace
+from datetime import date, datetime
+from typing import Annotated
+
+from suyton.domain import errors
+from suyton.domain.authority import PASSKEY_ROLES, Actor, Appointment, Role
+from suyton.domain.calendar import to_local_date
+from suyton.domain.chains import parse_chain
+from suyton.domain.endpoint import Endpoint
+from suyton.domain.names import slugify_name
+from suyton.domain.procedure import Act, Change, drop_empty_values
+from suyton.domain.request import LookedUp
+from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.units.document_requests import (
+    ContinueNumbers,
+    DropTemplate,
+    EnterOffice,
+    ShareRegister,
+    ShiftPrint,
+    UseTemplate,
+)
+from suyton.domain.units.organisation import Council, Province
+from suyton.domain.units.province_procedure import ProvinceStage
+from suyton.domain.units.province_settings import Handover, OnProvinceSettings, ProvinceSettings
+from suyton.domain.units.signing_requests import (
+    ChooseReviewingBodies,
+    ChooseSigningMode,
+    DropFile,
+    EnterAuthority,
+    FetchRevocations,
+    UsePicture,
+)
+
+
+class FoundProvince(OnProvinceSettings):
+    """Create the province, with the first invitation link of an empty database.
+
+    The link's holder becomes its administrator, named `keeper_name`. There is only one province,
+    unless it merges with another.
+    """
+
+    name: str
+    standing_body_name: str
+    council_name: str
+    keeper_name: str
+    endpoint = Endpoint("", "Begin a province")
+    example = {"name": "Tỉnh Bắc Kạn", "standing_body_name": "Sở Nội vụ",
+               "council_name": "Hội đồng Thi đua - Khen thưởng tỉnh Bắc Kạn",
+               "keeper_name": "Đinh Quang Minh"}  # fmt: skip
+
+    def build_initial_state(self, at: datetime) -> ProvinceSettings:
+        province_id = slugify_name(self.name)
+        province = Province(
+            id=province_id,
+            name=self.name,
+            standing_body_id=f"{province_id}-thuong-truc",
+            standing_body_name=self.standing_body_name,
+            council_id=f"{province_id}-hoi-dong",
+        )
+        council = Council(
+            id=province.council_id, name=self.council_name, province_id=province_id, founding_decision="", seats=()
+        )
+        return ProvinceSettings(province, council, ProvinceStage.NEW, at)
+
+    def build_first_administrator(self, case: ProvinceSettings, at: datetime) -> Actor:
+        appointment = Appointment(Role.ADMINISTRATOR, case.province.id, at)
+        return replace(self.actor, name=self.keeper_name, appointments=(appointment,))
+
+    def apply_change(self, case: ProvinceSettings, act: Act, rulebook: Rulebook) -> Change[ProvinceSettings]:
+        return Change(case, {"new_name": self.name})
+
+
+class SeatCouncil(OnProvinceSettings):
+    """Set the council's posts, as in the decision that appoints its members."""
+
+    founding_decision: str
+    chair: str
+    vice_chairs: tuple[str, ...] = ()
+    committee: tuple[str, ...] = ()
+    """The members who also sit on its standing committee."""
+    endpoint = Endpoint("/council", "Assign the posts of the council")
+    example = {"founding_decision": "12/QĐ-UBND", "chair": "chu-tich",
+               "vice_chairs": ["uy-vien-02"], "committee": ["chu-tich", "uy-vien-02"]}  # fmt: skip
+    refusals = [errors.NotACouncilMember]
+
+    def apply_change(self, case: ProvinceSettings, act: Act, rulebook: Rulebook) -> Change[ProvinceSettings]:
+        member_ids = {seat.account_id for seat in case.council.seats}
+        if not {self.chair, *self.vice_chairs, *self.committee} <= member_ids:
+            raise errors.NotACouncilMember()
+
+        council = case.council.with_posts(self.founding_decision, self.chair, self.vice_chairs, self.committee)
+        facts = {
+            "decision_number": self.founding_decision,
+            "chair": self.chair,
+            "vice_chairs": ", ".join(self.vice_chairs),
+            "committee": ", ".join(self.committee),
+        }
+        return Change(replace(case, council=council), drop_empty_values(facts))
+
+
+class DemandKeys(OnProvinceSettings):
+    """Replace the set of roles that need a passkey besides the password to sign, issue or assign roles."""
+
+    keyed_roles: tuple[str, ...] = ()
+    endpoint = Endpoint("/keys", "Choose the roles that need a passkey")
+    example = {"keyed_roles": ["chairman", "vice_chairman", "records_clerk", "administrator"]}
+    refusals = [errors.OfficeUnknown, errors.OwnPasskeyMissing]
+
+    def apply_change(self, case: ProvinceSettings, act: Act, rulebook: Rulebook) -> Change[ProvinceSettings]:
+        roles = tuple(role for role in PASSKEY_ROLES if role in self.keyed_roles)
+        if unknown_roles := set(self.keyed_roles) - set(roles):
+            raise errors.OfficeUnknown(office=errors.ListFact(sorted(unknown_roles)))
+        province = replace(case.province, keyed_roles=roles)
+        return Change(replace(case, province=province), {"keyed_roles": ", ".join(roles)})
+
+
+class HandOver(OnProvinceSettings):
+    """Record that the historical archive has taken a year's permanently retained dossiers."""
+
+    year: int
+    receipt: str
+    received_on: date
+    not_taken: tuple[str, ...] = ()
+    """Codes of the dossiers that the archive returned; they are handed over later."""
+    awaiting: Annotated[tuple[str, ...], LookedUp] = ()
+    """The audit chains of all dossiers that were due for handover."""
+    endpoint = Endpoint("/handovers", "Record what the historical archive received")
+    example = {"year": 2025, "receipt": "15/BB-LTLS", "received_on": "2026-12-24", "not_taken": []}
+    refusals = [errors.NothingToHandOver, errors.DayAhead]
+
+    def apply_change(self, case: ProvinceSettings, act: Act, rulebook: Rulebook) -> Change[ProvinceSettings]:
+        """Record that the archive has received a year's waiting dossiers, except those that it did not take."""
+        chains_by_code = {parse_chain(chain).id: chain for chain in self.awaiting}
+        if unknown_codes := [code for code in self.not_taken if code not in chains_by_code]:
+            raise errors.Unknown(noun="dossier", id=unknown_codes[0])
+        taken_chains = tuple(chain for code, chain in chains_by_code.items() if code not in self.not_taken)
+        if not taken_chains:
+            raise errors.NothingToHandOver(year=self.year)
+        if self.received_on > to_local_date(act.at):
+            raise errors.DayAhead(day=f"{self.received_on:%d/%m/%Y}")
+
+        facts = {
+            "archived_year": str(self.year),
+            "receipt": self.receipt,
+            "received_on": self.received_on.isoformat(),
+            "dossiers": str(len(taken_chains)),
+        }
+        handover = Handover(self.year, self.receipt, self.received_on, taken_chains)
+        return Change(replace(case, handover=handover), facts)
+
+
+REQUESTS: tuple[type[OnProvinceSettings], ...] = (
+    SeatCouncil,
+    EnterOffice,
+    UseTemplate,
+    DropTemplate,
+    ContinueNumbers,
+    ShareRegister,
+    ChooseSigningMode,
+    ChooseReviewingBodies,
+    DemandKeys,
+    EnterAuthority,
+    FetchRevocations,
+    UsePicture,
+    DropFile,
+    ShiftPrint,
+    HandOver,
+)
+"""The acts on an existing province."""

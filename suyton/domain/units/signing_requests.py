@@ -1,0 +1,176 @@
+"""The acts that set how a province signs: its signing mode, reviewers, certificate authorities and pictures."""
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field, replace
+from typing import Annotated
+
+from suyton.domain import errors
+from suyton.domain.authority import Role
+from suyton.domain.decision.signing_mode import SigningMode
+from suyton.domain.documents import MEDIA_TYPES, DocumentReference
+from suyton.domain.endpoint import Endpoint, example_file
+from suyton.domain.procedure import Act, Change, drop_empty_values
+from suyton.domain.request import File, LookedUp, Reason
+from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.units.document_settings import OwnPapers, signature_picture_path
+from suyton.domain.units.province_settings import OnProvinceSettings, ProvinceSettings
+
+
+class ChooseSigningMode(OnProvinceSettings):
+    """Set whether the province signs its decisions digitally, on paper, or both ways.
+
+    A decision that is already signed can still be sealed, and a draft that may already be printed can still be entered.
+    """
+
+    signing_mode: SigningMode
+    endpoint = Endpoint("/signing", "Choose how decisions are signed")
+    example = {"signing_mode": "paper"}
+
+    def apply_change(self, case: ProvinceSettings, act: Act, rulebook: Rulebook) -> Change[ProvinceSettings]:
+        before = case.papers or OwnPapers()
+        papers = replace(before, signing=before.signing.with_mode(self.signing_mode, act.at))
+        return Change(replace(case, papers=papers), {"signing_mode": self.signing_mode.value})
+
+
+class ChooseReviewingBodies(OnProvinceSettings):
+    """Replace the ordered list of the bodies whose reviewers clear a draft before its signer.
+
+    It applies to new drafts. An empty list sends them straight to their signer.
+    """
+
+    reviewer_body_ids: tuple[str, ...] = ()
+    """The standing body or active units of the province, each once."""
+    active_unit_names: Annotated[Mapping[str, str], LookedUp] = field(default_factory=dict)
+    """The names of the province's active units, by id."""
+    endpoint = Endpoint("/reviewing-bodies", "Choose who reviews a draft before its signer")
+    example = {"reviewer_body_ids": ["so-noi-vu"]}
+    refusals = [errors.ReviewingBodyUnfit, errors.ChangeGivesOwnRole]
+
+    def apply_change(self, case: ProvinceSettings, act: Act, rulebook: Rulebook) -> Change[ProvinceSettings]:
+        names_by_id = {**self.active_unit_names, case.province.standing_body_id: case.province.standing_body_name}
+        body_ids = self.reviewer_body_ids
+        if len(set(body_ids)) < len(body_ids) or not names_by_id.keys() >= set(body_ids):
+            raise errors.ReviewingBodyUnfit()
+
+        before = case.papers or OwnPapers()
+        for body_id in body_ids:
+            # A listed body's reviewers read the whole province, and nobody gives themselves that right.
+            is_own_body = act.actor.holds_during(Role.DRAFT_REVIEWER, body_id, since=act.at, until=None)
+            if is_own_body and body_id not in before.reviewer_body_ids:
+                raise errors.ChangeGivesOwnRole(unit=names_by_id[body_id])
+
+        papers = replace(before, reviewer_body_ids=body_ids)
+        return Change(replace(case, papers=papers), {"reviewer_body_ids": ", ".join(body_ids) or "–"})
+
+
+@dataclass(frozen=True)
+class AuthorityPart:
+    """One certificate or revocation list of an uploaded file."""
+
+    file: DocumentReference
+    place: str
+    """Its path on every machine. Lists of one issuer, key, scope and kind share the part before the dot, and sort by age."""
+    issuer: str
+    valid_to: str = ""
+
+
+class EnterAuthority(OnProvinceSettings):
+    """Upload trusted certificate authorities, or their certificate revocation lists (CRLs).
+
+    Signatures with an authority's certificates are accepted while its CRL is valid. A newer CRL
+    replaces the one with the same issuer, key, scope and kind.
+    """
+
+    file: File
+    parts: Annotated[tuple[AuthorityPart, ...], LookedUp] = ()
+    current_places: Annotated[Mapping[str, str], LookedUp] = field(default_factory=dict)
+    """Where each stored list would be placed today. A release placed it by name, or its signer was not yet known."""
+
+    @property
+    def attached_files(self) -> tuple[DocumentReference, ...]:
+        return tuple(dict.fromkeys((*super().attached_files, *(part.file for part in self.parts))))
+
+    def apply_change(self, case: ProvinceSettings, act: Act, rulebook: Rulebook) -> Change[ProvinceSettings]:
+        """Store the uploaded CA certificates and revocation lists. A list replaces the older ones of its series."""
+        if self.file is None:
+            raise errors.DossierIncomplete(missing="authority")
+
+        old_papers = case.papers or OwnPapers()
+        files = dict(old_papers.files)
+        for part in sorted(self.parts, key=lambda part: part.place):
+            # A place is a file path. The part before its dot names the series, and a newer list sorts later.
+            series_prefix = f"{part.place.partition('.')[0]}."
+            places_by_path = {path: self.current_places.get(path, path) for path in files}
+            replaced_places_by_path = {
+                path: place for path, place in places_by_path.items() if place.startswith(series_prefix)
+            }
+            if any(place > part.place for place in replaced_places_by_path.values()):
+                raise errors.RevocationsOlder(issuer=part.issuer)
+            files = {path: file for path, file in files.items() if path not in replaced_places_by_path} | {
+                part.place: part.file
+            }
+
+        facts = {
+            "issuer": ", ".join(dict.fromkeys(part.issuer for part in self.parts)),
+            "valid_to": min((part.valid_to for part in self.parts if part.valid_to), default=""),
+        }
+        return Change(replace(case, papers=replace(old_papers, files=files)), drop_empty_values(facts))
+
+
+class FetchRevocations(OnProvinceSettings):
+    """Turn on or off the fetching of revocation lists and OCSP answers from the URLs in the
+    uploaded certificates and their lists.
+
+    Uploaded lists count either way. Turning it on again fetches at once.
+    """
+
+    is_fetching: bool
+    endpoint = Endpoint("/revocation-fetching", "Turn the fetching of revocation data on or off")
+    example = {"is_fetching": True}
+
+    def apply_change(self, case: ProvinceSettings, act: Act, rulebook: Rulebook) -> Change[ProvinceSettings]:
+        papers = replace(case.papers or OwnPapers(), fetches_revocations=self.is_fetching)
+        facts = {"is_fetching": "yes" if self.is_fetching else "no"}
+        return Change(replace(case, papers=papers), facts)
+
+
+class UsePicture(OnProvinceSettings):
+    """Upload the transparent PNG image shown in a person's signatures, or in the seal."""
+
+    holder: str
+    """An account, or ``seal:`` and the province."""
+    picture: File
+    endpoint = Endpoint("/pictures", "Choose the picture of a signature or the seal")
+    example = {"holder": "pho-chu-tich", "picture": example_file("signature_picture", "chu-ky.png", "image/png")}
+    refusals = [errors.DossierIncomplete, errors.FileKindRefused, errors.PictureDamaged, errors.PictureTooLarge]
+
+    def apply_change(self, case: ProvinceSettings, act: Act, rulebook: Rulebook) -> Change[ProvinceSettings]:
+        if self.picture is None:
+            raise errors.DossierIncomplete(missing="signature_picture")
+        if self.picture.media_type != "image/png":
+            file_type = next(
+                (extension for extension, media_type in MEDIA_TYPES.items() if media_type == self.picture.media_type),
+                "",
+            )
+            raise errors.FileKindRefused(name=self.picture.name, found=file_type, allowed="png")
+
+        old_papers = case.papers or OwnPapers()
+        files = {**old_papers.files, signature_picture_path(self.holder): self.picture}
+        return Change(replace(case, papers=replace(old_papers, files=files)), {"holder": self.holder})
+
+
+class DropFile(OnProvinceSettings):
+    """Remove an uploaded certificate authority, revocation list or signature image."""
+
+    place: str
+    reason: Reason
+    endpoint = Endpoint("/files/end", "Stop using an authority, its list or a picture")
+    example = {"place": "pictures/pho-chu-tich.png", "reason": "Thay ảnh mới"}
+
+    def apply_change(self, case: ProvinceSettings, act: Act, rulebook: Rulebook) -> Change[ProvinceSettings]:
+        old_papers = case.papers or OwnPapers()
+        if self.place not in old_papers.files:
+            raise errors.Unknown(noun="document", id=self.place)
+        other_files = {path: file for path, file in old_papers.files.items() if path != self.place}
+        name = old_papers.files[self.place].name or self.place
+        return Change(replace(case, papers=replace(old_papers, files=other_files)), {"file": name})
