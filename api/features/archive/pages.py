@@ -5,7 +5,7 @@ from starlette.responses import Response
 
 from api.features.archive.package import stream_archive_package
 from api.pages.admin.provinces import check_archive_access
-from api.pages.base.context import SignedIn
+from api.pages.base.dependencies import SignedIn
 from api.schemas.fields import Year
 from api.web.routing import SnapshotRoute
 

@@ -10,7 +10,8 @@ from starlette.responses import Response
 
 from api.features.reports.exceptions_service import find_procedure_departures
 from api.pages.base.case_titles import CaseTitles
-from api.pages.base.context import PageContext, SignedIn
+from api.pages.base.context import PageContext
+from api.pages.base.dependencies import SignedIn
 from api.pages.base.exports import FileKind, export_rows_as_file, format_export_time, truncate_export
 from api.pages.base.form_parsing import parse_year
 from api.pages.history.filters import parse_filter_period

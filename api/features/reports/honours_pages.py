@@ -6,7 +6,8 @@ from fastapi import APIRouter
 from starlette.responses import Response
 
 from api.features.reports.honours_service import HonourIndex
-from api.pages.base.context import PageContext, SignedIn
+from api.pages.base.context import PageContext
+from api.pages.base.dependencies import SignedIn
 from api.pages.base.exports import FileKind, export_rows_as_file
 from api.web.routing import SnapshotRoute
 from suyton.adapters.spreadsheets.cells import Value

@@ -15,7 +15,8 @@ from starlette.responses import Response
 
 from api.features.exemplars.queries import count_exemplars
 from api.features.reports.yearly_pages import find_sole_readable_province
-from api.pages.base.context import TRANSIENT_PARAMS, PageContext, SignedIn
+from api.pages.base.context import TRANSIENT_PARAMS, PageContext
+from api.pages.base.dependencies import SignedIn
 from api.pages.base.exports import FileKind, export_rows_as_file
 from api.pages.base.form_parsing import parse_year
 from api.pages.base.nomination_filter import OPEN_STATIONS

@@ -6,7 +6,8 @@ from dataclasses import dataclass
 from fastapi import APIRouter
 from starlette.responses import Response
 
-from api.pages.base.context import PageContext, SignedIn
+from api.pages.base.context import PageContext
+from api.pages.base.dependencies import SignedIn
 from api.pages.base.form_parsing import parse_year
 from api.pages.base.nomination_filter import YearlyTableCell
 from api.pages.movements import list_movements_launched_in

@@ -7,9 +7,11 @@ from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
 from api.pages.accounts.accounts import build_invitation_link_view
-from api.pages.base.context import PageContext, PasskeyConfirmed
+from api.pages.base.context import PageContext
+from api.pages.base.dependencies import PasskeyConfirmed
 from api.pages.base.form_handling import form_route
-from api.pages.base.form_parsing import AnyReceipt, Form
+from api.pages.base.form_parsing import Form
+from api.pages.base.receipts import AnyReceipt
 from api.schemas.sessions import LinkShown
 from api.services.visibility import check_visible
 from api.web.routing import SnapshotRoute

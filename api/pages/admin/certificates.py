@@ -5,10 +5,12 @@ from collections.abc import Sequence
 from fastapi import APIRouter, HTTPException
 from starlette.responses import Response
 
-from api.pages.base.act_forms import submit_request
-from api.pages.base.context import PageContext, SignedIn
+from api.pages.base.act_submission import submit_request
+from api.pages.base.context import PageContext
+from api.pages.base.dependencies import SignedIn
 from api.pages.base.form_handling import form_route
-from api.pages.base.form_parsing import AnyReceipt, Form
+from api.pages.base.form_parsing import Form
+from api.pages.base.receipts import AnyReceipt
 from api.services.background.service_health import EXPIRY_WARNING_PERIOD
 from api.web.middleware.body_limit import accepts_uploads
 from api.web.routing import SnapshotRoute

@@ -19,15 +19,16 @@ from api.pages.base.act_forms import (
     FileField,
     FormOptions,
     FormOptionsByRequest,
-    allow_uploads_for,
     build_act_form,
     build_fillable_act_forms,
-    parse_act_request,
-    submit_act_form,
 )
-from api.pages.base.context import PageContext, SignedIn
+from api.pages.base.act_parsing import parse_act_request
+from api.pages.base.act_submission import allow_uploads_for, submit_act_form
+from api.pages.base.context import PageContext
+from api.pages.base.dependencies import SignedIn
 from api.pages.base.form_handling import handle_submitted_form
-from api.pages.base.form_parsing import AnyReceipt, Form, RedisplayedForm, Review, parse_year
+from api.pages.base.form_parsing import Form, RedisplayedForm, Review, parse_year
+from api.pages.base.receipts import AnyReceipt
 from api.pages.base.review_step import require_review_confirmed
 from api.services.papers.previews import PdfPreview, build_inline_preview
 from api.services.papers.samples import (
@@ -109,7 +110,9 @@ def show_letterhead_settings(province_id: str, ctx: SignedIn) -> Response:
             for basis in defaults.legal_bases
             if basis.is_unexpired_on(ctx.today)
         ],
-        looks=_render_letterhead_previews(ctx, province_id, ctx.redisplayed_form) if ctx.redisplayed_form else {},
+        previews_by_kind=_render_letterhead_previews(ctx, province_id, ctx.redisplayed_form)
+        if ctx.redisplayed_form
+        else {},
     )
 
 

@@ -12,15 +12,15 @@ from api.pages.base.act_forms import (
     FileField,
     FormOptions,
     FormOptionsByRequest,
-    allow_uploads_for,
     build_act_form,
     build_fillable_act_forms,
-    parse_act_request,
-    submit_act_form,
 )
-from api.pages.base.context import SignedIn
+from api.pages.base.act_parsing import parse_act_request
+from api.pages.base.act_submission import allow_uploads_for, submit_act_form
+from api.pages.base.dependencies import SignedIn
 from api.pages.base.form_handling import handle_submitted_form
-from api.pages.base.form_parsing import AnyReceipt, Form
+from api.pages.base.form_parsing import Form
+from api.pages.base.receipts import AnyReceipt
 from api.services.papers.samples import render_print_alignment_page
 from api.web.files import build_paper_or_page_response
 from api.web.routing import SnapshotRoute

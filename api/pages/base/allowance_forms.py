@@ -18,15 +18,15 @@ def build_allowance_form(
     award_ids: Iterable[str],
     options: FormOptions = FormOptions(),
 ) -> ActForm:
-    awards = ctx.build_select_options("award", award_ids)
-    choices = {
-        "award_id": awards,
-        "of_award": [("", ""), *awards],
+    award_options = ctx.build_select_options("award", award_ids)
+    options_by_field = {
+        "award_id": award_options,
+        "of_award": [("", ""), *award_options],
         "except_ground": [("", ""), *ctx.map_ground_names().items()],
         "unit_ids": ctx.name_lookup.list_unit_options(ctx.name_lookup.list_active_units(ctx.province_id)),
     }
     form_options = replace(
-        options, options={**choices, **options.options}, defaults={"other_units": "no", **options.defaults}
+        options, options={**options_by_field, **options.options}, defaults={"other_units": "no", **options.defaults}
     )
     form = build_act_form(ctx, request_class, form_options)
 
@@ -39,6 +39,7 @@ def build_allowance_form(
 
 
 def format_allowance_as_form_values(allowance: Allowance, *, is_checked: bool) -> dict[str, object]:
+    """Build the form's defaults. `is_checked` says that somebody has compared the allowance with its legal source."""
     return {
         **allowance.format_terms(),
         "name": allowance.id,

@@ -41,15 +41,15 @@ def group_by_award_and_bloc(
 class CandidateResult:
     """One candidate's result, as a bar chart shows it."""
 
-    line: TallyLine
-    of: int
+    tally_line: TallyLine
+    voter_count: int
     """The size of the electorate, which is the full length of the bar."""
-    in_writing: int = 0
+    written_yes_count: int = 0
     """How many of the yes votes were written opinions of absent members."""
 
     @property
     def yes_votes_on_ballot_papers(self) -> int:
-        return self.line.yes - self.in_writing
+        return self.tally_line.yes - self.written_yes_count
 
 
 def build_candidate_results(tally: Tally | None, opinions: Sequence[Opinion] = ()) -> dict[str, CandidateResult]:
@@ -64,6 +64,8 @@ def build_candidate_results(tally: Tally | None, opinions: Sequence[Opinion] = (
                 written_yes_counts[nomination_id] += 1
 
     return {
-        line.nomination_id: CandidateResult(line, tally.get_electorate(line), written_yes_counts[line.nomination_id])
-        for line in tally.lines
+        tally_line.nomination_id: CandidateResult(
+            tally_line, tally.get_electorate(tally_line), written_yes_counts[tally_line.nomination_id]
+        )
+        for tally_line in tally.lines
     }

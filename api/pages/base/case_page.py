@@ -21,7 +21,7 @@ class ProgressStep:
     """One step of a case's progress, rendered by `parts/case_parts.html`."""
 
     name: str
-    standing: StepStatus
+    status: StepStatus
     text: str = ""
     """A formatted date or deadline."""
     is_late: bool = False
@@ -42,7 +42,7 @@ def build_progress_steps(
 
 @dataclass(frozen=True)
 class Tab:
-    address: str
+    url: str
     name: str
     count: str = ""
     is_open: bool = False
@@ -53,25 +53,25 @@ class Tab:
 class QueuePosition:
     """A case's position among the user's tasks for the same act, with links to its neighbours."""
 
-    place: int
+    number: int
     length: int
-    before: str
+    previous_url: str
     """The URL of the previous task; empty if there is none."""
-    after: str
+    next_url: str
 
 
-def find_queue_position(tasks: Iterable[Task], subject: str, act: str = "") -> QueuePosition | None:
+def find_queue_position(tasks: Iterable[Task], chain: str, act: str = "") -> QueuePosition | None:
     """Find the case's position among the tasks for the same act; the queue wraps around at its end."""
     all_tasks = tuple(tasks)
-    case_tasks = [task for task in all_tasks if task.subject == subject and act in ("", task.act)]
+    case_tasks = [task for task in all_tasks if task.subject == chain and act in ("", task.act)]
     if not case_tasks:
         return None
 
     queue = [task for task in all_tasks if task.act == case_tasks[0].act]
     index = queue.index(case_tasks[0])
     if len(queue) == 1:
-        return QueuePosition(place=1, length=1, before="", after="")
+        return QueuePosition(number=1, length=1, previous_url="", next_url="")
 
     previous_url = build_task_url(queue[index - 1])
     next_url = build_task_url(queue[(index + 1) % len(queue)])
-    return QueuePosition(place=index + 1, length=len(queue), before=previous_url, after=next_url)
+    return QueuePosition(number=index + 1, length=len(queue), previous_url=previous_url, next_url=next_url)

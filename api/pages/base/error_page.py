@@ -8,7 +8,8 @@ from fastapi import Request
 from starlette.responses import Response
 
 from api.pages.base.back_button import allow_going_back
-from api.pages.base.context import PageContext, build_page_context
+from api.pages.base.context import PageContext
+from api.pages.base.dependencies import build_page_context
 from api.schemas.fields import MAX_SEARCH_LENGTH
 from api.web.auth.identity import get_request_language
 from api.web.container import get_app_container
@@ -18,16 +19,24 @@ FIRST_UNAVAILABLE_STATUS = 429
 """From this HTTP status on, the service is busy or unavailable: the page makes no queries."""
 
 
-def render_error_page(request: Request, status: int, title: str, sentence: str, seconds: str = "") -> Response:
+def render_error_page(
+    request: Request, status: int, title: str, message: str, retry_after_seconds: str = ""
+) -> Response:
     ctx = PageContext(request, get_app_container(request), get_request_language(request), datetime.now(UTC))
     if status >= FIRST_UNAVAILABLE_STATUS:
-        response = ctx.render_page("error_unavailable.html", title=title, sentence=sentence, seconds=seconds)
+        response = ctx.render_page(
+            "error_unavailable.html", title=title, message=message, retry_after_seconds=retry_after_seconds
+        )
     else:
         ctx = build_page_context(request)
         # The user may not be allowed to read the case in the URL, so reveal nothing about it.
         ctx.case_chain = ""
         response = ctx.render_page(
-            "error.html", title=title, sentence=sentence, status=status, meant=suggest_pages_after_404(ctx, status)
+            "error.html",
+            title=title,
+            message=message,
+            status=status,
+            suggested_pages=suggest_pages_after_404(ctx, status),
         )
     response.status_code = status
     allow_going_back(request, response)

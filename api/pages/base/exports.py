@@ -39,19 +39,19 @@ def truncate_export(ctx: PageContext, rows: Iterable[Sequence[Value]]) -> Iterat
 
 def export_rows_as_file(
     ctx: PageContext,
-    kind: FileKind,
+    file_kind: FileKind,
     title: str,
-    columns: Iterable[str],
+    column_names: Iterable[str],
     rows: Iterable[Sequence[Value]],
     heading_key_prefix: str = "column",
 ) -> Response:
     """Send the rows as Excel or CSV; raise ExportsBusy if too many exports are running."""
-    write: Callable[..., None] = list_writing.write_workbook if kind == "xlsx" else list_writing.write_csv
-    if kind == "csv" and ctx.query_params.get(SEPARATOR_PARAM) == ";":
+    write: Callable[..., None] = list_writing.write_workbook if file_kind == "xlsx" else list_writing.write_csv
+    if file_kind == "csv" and ctx.query_params.get(SEPARATOR_PARAM) == ";":
         write = partial(write, separator=";")
-    headings = [ctx.get_label(heading_key_prefix, column) for column in columns]
+    headings = [ctx.get_label(heading_key_prefix, column) for column in column_names]
     with ctx.container.exports.hold_slot():
         file = TemporaryFile()  # noqa: SIM115 (closed once it is sent)
         write(file, title, headings, rows)
     file.seek(0)
-    return stream_file(file, f"{title}.{kind}", _MEDIA_TYPES[kind])
+    return stream_file(file, f"{title}.{file_kind}", _MEDIA_TYPES[file_kind])

@@ -1,4 +1,4 @@
-"""Parsing of posted forms in Vietnamese formats, with form errors, reviews and receipts."""
+"""Parsing of posted forms in Vietnamese formats, with form errors and reviews."""
 
 import json
 import re
@@ -10,25 +10,19 @@ from enum import StrEnum
 from hmac import compare_digest
 from itertools import count, takewhile
 from typing import Any, TypeVar
-from urllib.parse import quote, unquote, urlsplit
+from urllib.parse import unquote, urlsplit
 
 from starlette.datastructures import FormData, UploadFile
 from starlette.requests import Request
 
 from api.schemas.fields import check_date_in_range, check_datetime_in_range, check_document_reference
-from api.services.queries.undo_options import find_undo_act
 from api.services.text_limits import MAX_TEXT_LENGTH, UNPRINTABLE
 from api.web.auth.identity import get_request_language
 from api.web.middleware.body_limit import MAX_ANONYMOUS_FIELDS, MOST_FIELDS, is_upload_route
 from api.web.openapi import KEY_LENGTH
-from api.web.templating import build_case_url
 from suyton.adapters.persistence.accounts.form_drafts import DraftEdit, DraftRevision
-from suyton.adapters.persistence.case_queries import CaseQueries
-from suyton.domain.audit import Receipt, hash_user_input
-from suyton.domain.ballot.ballot import BallotReceipt
-from suyton.domain.ballot.published_count import CAST_TAG
+from suyton.domain.audit import hash_user_input
 from suyton.domain.calendar import HANOI
-from suyton.domain.chains import parse_chain
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import DomainError
 from suyton.domain.names import fix_all_caps, has_visible_text, normalize_typed_text
@@ -85,12 +79,12 @@ class FormErrors(FormError):
     """Several validation errors, so that the user can fix all fields at once."""
 
     def __init__(self, errors: Sequence[FormError]) -> None:
-        self._faults = tuple(errors)
+        self._errors = tuple(errors)
         super().__init__(errors[0].code, errors[0].field, **errors[0].facts)
 
     @property
     def all_errors(self) -> tuple[FormError, ...]:
-        return self._faults
+        return self._errors
 
 
 class DraftOutdated(FormError):
@@ -106,18 +100,18 @@ def check_not_all_caps(name: str, field: str = "", *, is_person: bool = False) -
         raise FormError("in_capitals", field, better=suggestion)
 
 
-def read_fields_collecting_errors(readers: Mapping[str, Callable[[], Any]]) -> dict[str, Any]:
+def read_fields_collecting_errors(readers_by_field: Mapping[str, Callable[[], Any]]) -> dict[str, Any]:
     """Call each field's reader and return the values; raise `FormErrors` with all errors at once."""
-    values: dict[str, Any] = {}
+    values_by_field: dict[str, Any] = {}
     errors: list[FormError] = []
-    for name, reader in readers.items():
+    for name, reader in readers_by_field.items():
         try:
-            values[name] = reader()
+            values_by_field[name] = reader()
         except FormError as error:
             errors += error.all_errors
     if errors:
         raise FormErrors(errors)
-    return values
+    return values_by_field
 
 
 @dataclass(frozen=True)
@@ -264,18 +258,18 @@ class Form:
     def parse_measurement(self, name: str) -> Decimal:
         """Accept `12,5` or `1.240`; the thousands separator depends on the form's language."""
         text = self.get_text(name)
-        separator, point = (".", ",") if self.language == "vi" else (",", ".")
-        if re.fullmatch(rf"-?[1-9]\d{{0,2}}([{separator}]\d{{3}})+([{point}]\d+)?", text):
-            text = text.replace(separator, "")
+        thousands_separator, decimal_point = (".", ",") if self.language == "vi" else (",", ".")
+        if re.fullmatch(rf"-?[1-9]\d{{0,2}}([{thousands_separator}]\d{{3}})+([{decimal_point}]\d+)?", text):
+            text = text.replace(thousands_separator, "")
         try:
             return parse_score(text)
         except FormError:
             raise FormError("figure_unreadable", name, given=self.get_text(name)) from None
 
-    def list_filled_row_prefixes(self, name: str, first_field: str) -> Iterator[str]:
+    def list_filled_row_prefixes(self, table_name: str, first_field: str) -> Iterator[str]:
         """Yield the field name prefixes (`name.0`, `name.1`, …) of a form table's rows that are not blank."""
         prefixes = takewhile(
-            lambda row: f"{row}.{first_field}" in self.fields, (f"{name}.{position}" for position in count())
+            lambda row: f"{row}.{first_field}" in self.fields, (f"{table_name}.{position}" for position in count())
         )
         return (row for row in prefixes if any(self.get_fields_with_prefix(f"{row}.").values()))
 
@@ -321,13 +315,13 @@ async def read_posted_form(request: Request) -> Form:
     return Form(form_data, language=get_request_language(request))
 
 
-def read_key_password_or_pin(form: Form, alternative_paper: str = "") -> str:
+def read_key_password_or_pin(form: Form, alternative_paper_kind: str = "") -> str:
     """Return the password or PIN in the field `secret`; raise FormError if it is empty.
 
-    If the form has no such field and `alternative_paper` is given, the error asks for that upload instead.
+    If the form has no such field and `alternative_paper_kind` is given, the error asks for that upload instead.
     """
-    if alternative_paper and "secret" not in form.fields:
-        raise FormError("file_missing", f"{PAPER_FIELD_PREFIX}{alternative_paper}")
+    if alternative_paper_kind and "secret" not in form.fields:
+        raise FormError("file_missing", f"{PAPER_FIELD_PREFIX}{alternative_paper_kind}")
     if not form.fields.get("secret"):
         raise FormError("secret_missing", "secret")
     return read_form_password(form, "secret")
@@ -397,45 +391,6 @@ def _parse_document_reference(value: str) -> DocumentReference:
     return check_document_reference(DocumentReference(**json.loads(value)))
 
 
-RECEIPT_COOKIE = "suyton_receipt"
-RECEIPT_SECONDS = 60
-
-AnyReceipt = Receipt | BallotReceipt
-
-
-def get_receipt_chain(receipt: AnyReceipt) -> str:
-    return receipt.chain if isinstance(receipt, Receipt) else f"ballot:{receipt.ballot_id}"
-
-
-def build_receipt_case_url(receipt: AnyReceipt) -> str:
-    return build_case_url(get_receipt_chain(receipt))
-
-
-_RECEIPT_COOKIE_PATTERN = re.compile(r"([a-z_:]{1,60})\.(\d{1,9})\.([0-9a-f]{12})\.([a-z]+:[\w.%-]{1,300})", re.ASCII)
-
-
-@dataclass(frozen=True)
-class ReceiptView:
-    tag: str
-    sequence: int
-    seal: str
-    chain: str
-
-    def find_undo_act(self, queries: CaseQueries) -> str:
-        return find_undo_act(queries, self.chain, self.tag)
-
-
-def receipt_to_cookie(receipt: AnyReceipt) -> str:
-    tag = receipt.tag if isinstance(receipt, Receipt) else CAST_TAG
-    case_type, case = parse_chain(get_receipt_chain(receipt))
-    return f"{tag}.{receipt.sequence}.{receipt.hash[:12]}.{case_type}:{quote(case, safe='')}"
-
-
-def receipt_from_cookie(cookie: str) -> ReceiptView | None:
-    match = _RECEIPT_COOKIE_PATTERN.fullmatch(cookie)
-    return match and ReceiptView(match[1], int(match[2]), match[3], unquote(match[4]))
-
-
 @dataclass(frozen=True)
 class FieldError:
     sentence: str
@@ -449,6 +404,7 @@ class Review:
     rows: Sequence[tuple[str, str]] = ()
     """(label, value) pairs in the user's language."""
     page: str = "review.html"
+    """The template that shows the review."""
     details: Any = None
     """Other data that the template shows or the act depends on."""
 
@@ -490,6 +446,9 @@ class RedisplayedForm:
 
     def get_submitted_choices(self, act: str, name: str, default: tuple[str, ...]) -> tuple[str, ...]:
         return self.form.get_all_values(name) if self.form.act_name == act else default
+
+    def list_stored_files(self, kind: str) -> list[DocumentReference]:
+        return [file for file in self.stored_files if file.kind == kind]
 
     def get_field_error(self, act: str, name: str) -> str:
         if self.form.act_name != act:

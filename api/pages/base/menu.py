@@ -19,7 +19,7 @@ _ADMINISTRATOR = frozenset({Role.ADMINISTRATOR})
 class MenuItem:
     """A menu entry or a tab of one; `label` is a wording key and `icon` the name of an icon."""
 
-    address: str
+    url: str
     label: str
     icon: str = ""
     roles: frozenset[Role] = _EVERYBODY
@@ -33,19 +33,19 @@ class MenuItem:
     count: int = 0
 
     def includes(self, path: str) -> bool:
-        addresses = (self.address, *self.leads_to, *(tab.address for tab in self.tabs))
-        return any(path == address or path.startswith(f"{address}/") for address in addresses)
+        urls = (self.url, *self.leads_to, *(tab.url for tab in self.tabs))
+        return any(path == url or path.startswith(f"{url}/") for url in urls)
 
 
 TASKS = MenuItem("/tasks", "page.tasks.title", "inbox", leads_to=("/signing",))
 NOMINATIONS = MenuItem(
-    address="/nominations", label="page.nominations.title", icon="file", roles=_CASE_ROLES, case_types=("nomination",)
+    url="/nominations", label="page.nominations.title", icon="file", roles=_CASE_ROLES, case_types=("nomination",)
 )
 BLOCS = MenuItem(
-    address="/blocs", label="page.blocs.title", icon="bloc", roles=_CASE_ROLES, case_types=("round", "movement")
+    url="/blocs", label="page.blocs.title", icon="bloc", roles=_CASE_ROLES, case_types=("round", "movement")
 )
 SITTINGS = MenuItem(
-    address="/sittings",
+    url="/sittings",
     label="page.sittings.title",
     icon="meet",
     roles=frozenset(CENTRAL_ROLES) - {Role.RECORDS_CLERK},
@@ -55,7 +55,7 @@ DECISIONS = MenuItem("/decisions", "page.decisions.title", "medal")
 PEOPLE = MenuItem("/people", "page.people.title", "bloc", OPERATOR_ROLES)
 CERTIFICATES = MenuItem("/certificates", "page.certificates.title", "pen", _ADMINISTRATOR)
 SUBSCRIPTIONS = MenuItem(
-    address="/subscriptions",
+    url="/subscriptions",
     label="page.subscriptions.title",
     icon="bell",
     roles=_ADMINISTRATOR,
@@ -108,12 +108,17 @@ _WORK_ENTRIES_BY_ROLE: Mapping[Role, tuple[MenuItem, ...]] = {
 @dataclass(frozen=True)
 class Menu:
     work: tuple[MenuItem, ...]
+    """The entries for the user's daily work."""
     look_up: tuple[MenuItem, ...]
+    """The reference pages, which are folded away."""
+
+    def has_reference_page(self, path: str) -> bool:
+        return any(item.includes(path) for item in self.look_up)
 
     def list_tabs(self, path: str) -> tuple[MenuItem, ...]:
         """List the tabs of the menu entry that has a tab at this path; empty if no entry does."""
         for item in (*self.work, *self.look_up):
-            if any(tab.address == path for tab in item.tabs):
+            if any(tab.url == path for tab in item.tabs):
                 return item.tabs
         return ()
 

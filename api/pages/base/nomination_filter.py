@@ -48,7 +48,11 @@ OPEN_STATIONS = {name: stages for name, stages in STAGES_BY_STATION.items() if C
 def parse_nomination_filter(
     params: QueryParams, visibility: Visibility, actor: Actor, now: datetime, names: DisplayNames
 ) -> NominationFilter:
-    """Parse query parameters into a nomination filter, ignoring invalid values."""
+    """Parse query parameters into a nomination filter, ignoring invalid values.
+
+    `only` is a quick filter: open, late or mine. `counted` names a cell of a yearly report, and selects the awards
+    that it counts. The filter's `late` is the time before which a case must be due.
+    """
     quick_filter = params.get("only", "")
     due_from, due_before = _parse_due_month(params.get("due", ""))
     past_day = parse_past_day(params.get("on", ""), now)
@@ -148,34 +152,34 @@ def _parse_due_month(text: str) -> tuple[datetime | None, datetime | None]:
 class SortOrder:
     """The sort order of a list; in a URL, a leading minus reverses it."""
 
-    by: CaseOrder
-    turned: bool
+    column: CaseOrder
+    is_reversed: bool
 
     @property
     def query_value(self) -> str:
-        return f"-{self.by}" if self.turned else self.by.value
+        return f"-{self.column}" if self.is_reversed else self.column.value
 
     def get_order_after_click(self, column: str) -> str:
         """Return the order that sorts by `column`, reversed if the list is already sorted by it."""
-        return f"-{column}" if column == self.by and not self.turned else column
+        return f"-{column}" if column == self.column and not self.is_reversed else column
 
 
 def parse_sort_order(params: QueryParams, default: CaseOrder) -> SortOrder:
     text = params.get("order", "")
     case_order = find_choice(CaseOrder, text.removeprefix("-"))
-    return SortOrder(case_order, text.startswith("-")) if case_order else SortOrder(default, turned=False)
+    return SortOrder(case_order, text.startswith("-")) if case_order else SortOrder(default, is_reversed=False)
 
 
 ListedT = TypeVar("ListedT", bound=Nomination | CaseIndexRow)
 
 
 def list_cases_with_selected(
-    query: Callable[..., Page[ListedT]], filters: NominationFilter, selected_ids: tuple[str, ...]
+    list_cases: Callable[..., Page[ListedT]], filters: NominationFilter, selected_ids: tuple[str, ...]
 ) -> tuple[ListedT, ...]:
     """List up to `MAX_NOMINATIONS_PER_CASE` matching cases, then any of ``selected_ids`` that the limit cut off."""
-    page = query(filters, limit=MAX_NOMINATIONS_PER_CASE)
+    page = list_cases(filters, limit=MAX_NOMINATIONS_PER_CASE)
     unlisted_ids = tuple({*selected_ids} - {case.id for case in page.items}) if page.next_cursor else ()
     extra_cases = (
-        query(replace(filters, ids=unlisted_ids), limit=MAX_NOMINATIONS_PER_CASE).items if unlisted_ids else ()
+        list_cases(replace(filters, ids=unlisted_ids), limit=MAX_NOMINATIONS_PER_CASE).items if unlisted_ids else ()
     )
     return (*page.items, *extra_cases)

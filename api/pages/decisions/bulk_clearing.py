@@ -7,8 +7,9 @@ from fastapi import APIRouter
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
-from api.pages.base.act_forms import submit_acts_in_order
-from api.pages.base.context import PageContext, SignedIn
+from api.pages.base.act_submission import submit_acts_in_order
+from api.pages.base.context import PageContext
+from api.pages.base.dependencies import SignedIn
 from api.pages.base.form_handling import handle_submitted_form
 from api.pages.base.form_parsing import ConfirmationNeeded, Form, FormError
 from api.services.papers.decisions import add_expected_names_and_prizes

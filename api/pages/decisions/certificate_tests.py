@@ -4,9 +4,11 @@ from fastapi import APIRouter
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
-from api.pages.base.context import PageContext, PasskeyConfirmed
+from api.pages.base.context import PageContext
+from api.pages.base.dependencies import PasskeyConfirmed
 from api.pages.base.form_handling import form_route
-from api.pages.base.form_parsing import AnyReceipt, Form, read_key_password_or_pin
+from api.pages.base.form_parsing import Form, read_key_password_or_pin
+from api.pages.base.receipts import AnyReceipt
 from api.services.papers.dependencies import PDF
 from api.services.visibility import get_own_signing_certificate, list_own_signing_certificates
 from api.web.files import build_file_response

@@ -6,10 +6,12 @@ from fastapi import APIRouter
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
-from api.pages.base.act_forms import submit_acts_in_order
-from api.pages.base.context import PageContext, SignedIn
+from api.pages.base.act_submission import submit_acts_in_order
+from api.pages.base.context import PageContext
+from api.pages.base.dependencies import SignedIn
 from api.pages.base.form_handling import form_route
-from api.pages.base.form_parsing import AnyReceipt, Form, Review
+from api.pages.base.form_parsing import Form, Review
+from api.pages.base.receipts import AnyReceipt
 from api.pages.base.review_step import require_review_confirmed
 from api.pages.decisions.recipient_labels import build_recipient_labels
 from api.services.queries.history_search import matches_search_query

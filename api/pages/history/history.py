@@ -11,7 +11,8 @@ from starlette.datastructures import QueryParams
 from starlette.responses import RedirectResponse, Response
 
 from api.pages.base.case_titles import CaseTitles
-from api.pages.base.context import PageContext, SignedIn
+from api.pages.base.context import PageContext
+from api.pages.base.dependencies import SignedIn
 from api.pages.base.exports import FileKind, export_rows_as_file, format_export_time, truncate_export
 from api.pages.base.form_handling import form_route
 from api.pages.base.form_parsing import Form
@@ -87,22 +88,22 @@ def _render_audit_entries(ctx: PageContext, cursor: str) -> Response:
     folds_votes = not (filters.tag or filters.tags or filters.account_id or filters.person_name)
     return ctx.render_page(
         "history.html",
-        history=page,
+        page=page,
         rows=_group_votes_by_ballot(page.items, broken_hashes) if folds_votes else [[entry] for entry in page.items],
-        answer=summary,
-        cases=cases_answer,
-        asked=params,
-        chips=tuple(list_active_chips(ctx)),
-        similar=(*suggest_chips_for_unused_words(ctx), *suggest_exception_chips(ctx)),
-        offered=(*suggest_period_chips(ctx), *suggest_action_chips(ctx)),
-        whole_year=find_whole_year(params),
-        turned=ctx.build_url_with_params(order="" if oldest_first else "oldest"),
-        further=ctx.build_url_with_params(cursor=page.next_cursor) if page.next_cursor else "",
-        called=CaseTitles(ctx, ctx.visibility, {sealed_entry.entry.chain for sealed_entry in shown_entries}),
+        who_acted=summary,
+        case_answers=cases_answer,
+        params=params,
+        active_chips=tuple(list_active_chips(ctx)),
+        suggested_chips=(*suggest_chips_for_unused_words(ctx), *suggest_exception_chips(ctx)),
+        filter_chips=(*suggest_period_chips(ctx), *suggest_action_chips(ctx)),
+        calendar_year=find_whole_year(params),
+        reversed_order_url=ctx.build_url_with_params(order="" if oldest_first else "oldest"),
+        next_page_url=ctx.build_url_with_params(cursor=page.next_cursor) if page.next_cursor else "",
+        case_titles=CaseTitles(ctx, ctx.visibility, {sealed_entry.entry.chain for sealed_entry in shown_entries}),
         undo_links=ctx.container.database.exceptions.find_undo_links(shown_entries),
-        broken=broken_hashes,
-        choices=map_filter_choices(ctx),
-        described=describe_filters(ctx, params),
+        broken_hashes=broken_hashes,
+        options_by_filter=map_filter_choices(ctx),
+        labels_by_filter=describe_filters(ctx, params),
     )
 
 
@@ -128,8 +129,9 @@ def _render_topic(ctx: PageContext, topic: Topic) -> Response:
         "history_topic.html",
         refresh=REFRESH_SECONDS if log and log.is_checking else 0,
         topic=topic,
-        chips=tuple(list_active_chips(ctx)) if is_ranking else (),
-        found=list_most_honoured(ctx) if is_ranking else log,
+        active_chips=tuple(list_active_chips(ctx)) if is_ranking else (),
+        award_counts=list_most_honoured(ctx) if is_ranking else (),
+        log_status=log,
     )
 
 

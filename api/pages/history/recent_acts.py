@@ -8,7 +8,7 @@ from fastapi import APIRouter
 from starlette.responses import Response
 
 from api.pages.base.case_titles import CaseTitles
-from api.pages.base.context import SignedIn
+from api.pages.base.dependencies import SignedIn
 from api.services.queries.recent_acts import RecentAct, list_recent_acts
 from api.web.routing import SnapshotRoute
 from suyton.domain.calendar import to_local_date
@@ -44,6 +44,6 @@ def show_recent_acts(ctx: SignedIn) -> Response:
     chains = {act.line.entry.chain for act in recent_acts}
     return ctx.render_page(
         "recent_acts.html",
-        days=[(day, tuple(day_rows)) for day, day_rows in groupby(rows, lambda row: row.day)],
-        called=CaseTitles(ctx, ctx.visibility, chains),
+        groups_by_day=[(day, tuple(day_rows)) for day, day_rows in groupby(rows, lambda row: row.day)],
+        case_titles=CaseTitles(ctx, ctx.visibility, chains),
     )

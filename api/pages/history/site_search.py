@@ -5,7 +5,7 @@ from urllib.parse import urlencode
 from fastapi import APIRouter
 from starlette.responses import RedirectResponse, Response
 
-from api.pages.base.context import SignedIn
+from api.pages.base.dependencies import SignedIn
 from api.pages.base.grouping import group_by
 from api.pages.history.search_redirects import DeclinedSearch, resolve_search
 from api.schemas.fields import MAX_SEARCH_LENGTH
@@ -37,4 +37,6 @@ def show_search_results(ctx: SignedIn, q: str = "") -> Response:
             return RedirectResponse(f"/history?{urlencode({'q': text})}", 303)
 
     groups = group_by(results, lambda result: result.noun)
-    return ctx.render_page("search.html", q=text, groups=groups, most=MAX_RESULTS, found=results)
+    return ctx.render_page(
+        "search.html", search_text=text, hits_by_case_type=groups, max_hits=MAX_RESULTS, all_hits=results
+    )

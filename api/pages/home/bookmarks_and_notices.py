@@ -4,7 +4,7 @@ from fastapi import APIRouter
 from starlette.responses import Response
 
 from api.pages.base.case_titles import CaseTitles
-from api.pages.base.context import SignedIn
+from api.pages.base.dependencies import SignedIn
 from api.pages.base.form_handling import form_route
 from api.pages.base.form_parsing import MAX_STORED_URL_CHARS, Form, FormError, to_safe_local_path
 from api.web.routing import SnapshotRoute
@@ -18,7 +18,7 @@ MAX_BOOKMARK_NAME_LENGTH = 80
 
 @router.get("/links")
 def list_bookmarks(ctx: SignedIn) -> Response:
-    return ctx.render_page("bookmarks.html", kept=ctx.counted_bookmarks)
+    return ctx.render_page("bookmarks.html", bookmarks=ctx.counted_bookmarks)
 
 
 @router.post("/links")
@@ -64,4 +64,4 @@ def list_notices(ctx: SignedIn, cursor: str = "", new_after: float | None = None
     }
     titles = CaseTitles(ctx, ctx.visibility, chains_to_title.values())
     titles_by_subject = {subject: titles.format_case_title(owner) for subject, owner in chains_to_title.items()}
-    return ctx.render_page("notices.html", notices=notices, cases=titles_by_subject, new_after=new_after)
+    return ctx.render_page("notices.html", notices=notices, titles_by_chain=titles_by_subject, new_after=new_after)

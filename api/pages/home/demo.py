@@ -10,7 +10,7 @@ from starlette.responses import RedirectResponse, Response
 
 from api.errors import SignInRefused
 from api.pages.accounts.sign_in import complete_sign_in, is_cross_site_form
-from api.pages.base.context import AnyContext, PageContext, SignedIn
+from api.pages.base.context import PageContext
 from api.pages.base.demo_guide import (
     AWARD_ID,
     STEPS,
@@ -20,6 +20,7 @@ from api.pages.base.demo_guide import (
     list_demo_roles,
     list_tours,
 )
+from api.pages.base.dependencies import AnyContext, SignedIn
 from api.pages.nominations.proposals import build_draft_url
 from api.web.auth.identity import authenticate_with_password
 from api.web.container import Container
@@ -48,12 +49,12 @@ def _render_front_page(ctx: PageContext, fault: str = "") -> Response:
     tours = list(list_tours(ctx.container, ctx.now))
     return ctx.render_page(
         "demo.html",
-        roles=list(list_demo_roles(ctx.container, _get_demonstration(ctx).logins, ctx.now)),
+        demo_roles=list(list_demo_roles(ctx.container, _get_demonstration(ctx).logins, ctx.now)),
         has_story=_get_demonstration(ctx).province_id == "bac-kan",
-        steps=STEPS,
+        step_names=STEPS,
         open_tour=next((tour for tour in tours if not tour.is_over), None),
         last_tour=next((tour for tour in reversed(tours) if tour.case and tour.is_over), None),
-        fault=fault,
+        error_text=fault,
     )
 
 
@@ -80,7 +81,7 @@ async def continue_tour(bloc_id: str, ctx: AnyContext) -> Response:
         account = await authenticate_with_password(ctx.request, step.login, demonstration.password, ctx.now)
     except SignInRefused:
         return await run_in_threadpool(_render_front_page, ctx, ctx.say("fault.not_signed_in"))
-    response = await run_in_threadpool(complete_sign_in, ctx, account, step.address)
+    response = await run_in_threadpool(complete_sign_in, ctx, account, step.url)
     response.set_cookie(VISITOR_COOKIE, account.id, httponly=True)
     return response
 

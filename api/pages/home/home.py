@@ -6,7 +6,8 @@ from fastapi import APIRouter
 from starlette.responses import Response
 
 from api.pages.admin.provinces import render_new_province_form, render_setup_checklist
-from api.pages.base.context import PageContext, SignedIn
+from api.pages.base.context import PageContext
+from api.pages.base.dependencies import SignedIn
 from api.pages.home.auditors import render_auditor_home
 from api.pages.home.council import render_council_home
 from api.pages.home.signers import render_signing_home

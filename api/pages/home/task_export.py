@@ -3,7 +3,8 @@
 from fastapi import APIRouter
 from starlette.responses import Response
 
-from api.pages.base.context import PageContext, SignedIn
+from api.pages.base.context import PageContext
+from api.pages.base.dependencies import SignedIn
 from api.pages.base.exports import FileKind, export_rows_as_file
 from api.pages.home.standing_body import list_queued_tasks
 from api.web.routing import SnapshotRoute

@@ -5,11 +5,13 @@ from dataclasses import replace
 
 from starlette.concurrency import run_in_threadpool
 
-from api.pages.base.act_forms import parse_act_request, parse_proven_facts, submit_acts_in_order
+from api.pages.base.act_parsing import parse_act_request, parse_proven_facts
+from api.pages.base.act_submission import submit_acts_in_order
 from api.pages.base.concurrent_changes import find_last_stage_change
 from api.pages.base.context import PageContext
 from api.pages.base.form_handling import store_uploaded_files
-from api.pages.base.form_parsing import AnyReceipt, Form, FormError
+from api.pages.base.form_parsing import Form, FormError
+from api.pages.base.receipts import AnyReceipt
 from api.pages.nominations.proposal_facts import parse_form_facts
 from api.pages.nominations.view import NominationView
 from suyton.domain.nomination.requests.main_steps import PassAppraisal, ProvenFact

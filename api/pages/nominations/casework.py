@@ -2,10 +2,11 @@
 
 from fastapi import APIRouter
 
-from api.pages.base.act_forms import submit_request
-from api.pages.base.context import SignedIn
+from api.pages.base.act_submission import submit_request
+from api.pages.base.dependencies import SignedIn
 from api.pages.base.form_handling import form_route
-from api.pages.base.form_parsing import AnyReceipt, Form
+from api.pages.base.form_parsing import Form
+from api.pages.base.receipts import AnyReceipt
 from api.pages.nominations.nominations import show_nomination_papers
 from api.web.routing import SnapshotRoute
 from suyton.domain.nomination.casework import AssignOfficer, ReleaseOfficer

@@ -8,7 +8,8 @@ from fastapi import APIRouter
 from starlette.datastructures import QueryParams
 from starlette.responses import Response
 
-from api.pages.base.context import PageContext, SignedIn
+from api.pages.base.context import PageContext
+from api.pages.base.dependencies import SignedIn
 from api.pages.base.exports import FileKind, export_rows_as_file, truncate_export
 from api.pages.base.nomination_filter import (
     STAGES_BY_STATION,
@@ -76,7 +77,9 @@ def _load_rows_urgent_first(
     ctx: PageContext, filters: NominationFilter, order: SortOrder, cursor: str, limit: int
 ) -> Page[CaseIndexRow]:
     """Unless a sort order or kind is given, put open nominations for exceptional achievement first."""
-    page = ctx.container.case_queries.list_nomination_rows(filters, order.by, cursor, limit, reverse=order.turned)
+    page = ctx.container.case_queries.list_nomination_rows(
+        filters, order.column, cursor, limit, reverse=order.is_reversed
+    )
     if ctx.query_params.get("order") or filters.kind:
         return page
     is_only_page = not (cursor or page.next_cursor)

@@ -3,7 +3,7 @@
 from fastapi import APIRouter
 from starlette.responses import Response
 
-from api.pages.base.context import SignedIn
+from api.pages.base.dependencies import SignedIn
 from api.pages.base.form_parsing import parse_year
 from api.services.queries.allowances import list_cases_over_allowance
 from api.web.routing import SnapshotRoute
@@ -15,4 +15,4 @@ router = APIRouter(prefix="/allowances", route_class=SnapshotRoute)
 def show_cases_over_allowance(ctx: SignedIn, year: str = "") -> Response:
     award_year = parse_year(year) or ctx.year
     excess_cases = list_cases_over_allowance(ctx.container.database, ctx.visibility, award_year)
-    return ctx.render_page("allowances.html", year=award_year, found=excess_cases)
+    return ctx.render_page("allowances.html", year=award_year, excess_cases=excess_cases)

@@ -15,9 +15,11 @@ from fastapi import APIRouter, Depends
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import JSONResponse, Response
 
-from api.pages.base.context import PageContext, SignedIn, SignedInAsOfDay
+from api.pages.base.context import PageContext
+from api.pages.base.dependencies import SignedIn, SignedInAsOfDay
 from api.pages.base.form_handling import form_route, save_form_draft
-from api.pages.base.form_parsing import AnyReceipt, Form, FormError, FormErrors, read_posted_form
+from api.pages.base.form_parsing import Form, FormError, FormErrors, read_posted_form
+from api.pages.base.receipts import AnyReceipt
 from api.pages.rounds import rounds
 from api.pages.rounds.progress import describe_missing_scores, describe_unchecked_scores
 from api.pages.rounds.roles import find_case_rulebook

@@ -9,9 +9,11 @@ from itertools import groupby
 from fastapi import APIRouter
 from starlette.responses import Response
 
-from api.pages.base.context import PageContext, SignedIn
+from api.pages.base.context import PageContext
+from api.pages.base.dependencies import SignedIn
 from api.pages.base.form_handling import form_route
-from api.pages.base.form_parsing import AnyReceipt, Form
+from api.pages.base.form_parsing import Form
+from api.pages.base.receipts import AnyReceipt
 from api.pages.rounds import rounds
 from api.pages.rounds.roles import find_case_rulebook
 from api.web.routing import SnapshotRoute

@@ -8,10 +8,12 @@ from fastapi import APIRouter
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import JSONResponse, Response
 
-from api.pages.base.context import PageContext, SignedIn
+from api.pages.base.context import PageContext
+from api.pages.base.dependencies import SignedIn
 from api.pages.base.form_handling import form_route, store_uploaded_files
-from api.pages.base.form_parsing import AnyReceipt, Form, FormError, FormErrors, RedisplayedForm, parse_criterion_points
+from api.pages.base.form_parsing import Form, FormError, FormErrors, RedisplayedForm, parse_criterion_points
 from api.pages.base.grouping import group_by
+from api.pages.base.receipts import AnyReceipt
 from api.pages.rounds.roles import (
     list_allowed_round_acts,
     list_own_cross_checker_units,

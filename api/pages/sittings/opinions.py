@@ -6,15 +6,15 @@ from fastapi import APIRouter
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
-from api.pages.base.act_forms import (
-    parse_vote_choices,
-)
+from api.pages.base.act_parsing import parse_vote_choices
 from api.pages.base.candidate_views import (
     load_candidate_profiles,
 )
-from api.pages.base.context import PageContext, SignedIn
+from api.pages.base.context import PageContext
+from api.pages.base.dependencies import SignedIn
 from api.pages.base.form_handling import form_route, store_uploaded_files
-from api.pages.base.form_parsing import AnyReceipt, Form, FormError
+from api.pages.base.form_parsing import Form, FormError
+from api.pages.base.receipts import AnyReceipt
 from api.pages.rounds.ballots import (
     build_blank_vote_line_errors,
     group_consecutive_items,

@@ -6,15 +6,14 @@ from urllib.parse import quote
 from fastapi import APIRouter
 from starlette.responses import Response
 
-from api.pages.base.act_forms import (
-    allow_uploads_for,
-    parse_guests,
-    submit_act_form,
-)
+from api.pages.base.act_parsing import parse_guests
+from api.pages.base.act_submission import allow_uploads_for, submit_act_form
 from api.pages.base.case_page import Tab
-from api.pages.base.context import PageContext, SignedIn, SignedInAsOfDay
+from api.pages.base.context import PageContext
+from api.pages.base.dependencies import SignedIn, SignedInAsOfDay
 from api.pages.base.form_handling import form_route
-from api.pages.base.form_parsing import AnyReceipt, Form, FormError
+from api.pages.base.form_parsing import Form, FormError
+from api.pages.base.receipts import AnyReceipt
 from api.pages.rounds.ballots import (
     REFRESH_SECONDS,
 )
