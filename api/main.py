@@ -66,9 +66,9 @@ def _close_streams_on(stop_signal: signal.Signals, close_streams: Callable[[], N
 
     loop = asyncio.get_running_loop()
 
-    def handle_signal(number: int, frame: FrameType | None) -> None:
+    def handle_signal(signal_number: int, frame: FrameType | None) -> None:
         loop.call_soon_threadsafe(close_streams)
-        server_handler(number, frame)
+        server_handler(signal_number, frame)
 
     signal.signal(stop_signal, handle_signal)
     try:

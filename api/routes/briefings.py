@@ -53,10 +53,10 @@ def get_decision_briefing(
     of `Accept-Language`.
     """
     database = container.database
-    stored = get_visible_decision(container.case_queries, visibility, decision_id)
-    check_visible(visibility.can_read_whole_province(stored.province_id), "decision", decision_id)
+    stored_decision = get_visible_decision(container.case_queries, visibility, decision_id)
+    check_visible(visibility.can_read_whole_province(stored_decision.province_id), "decision", decision_id)
 
-    decision = add_expected_names_and_prizes(container.paper_sources, stored, caller.at)
+    decision = add_expected_names_and_prizes(container.paper_sources, stored_decision, caller.at)
     reader = Reader(caller.actor, caller.at, visibility)
     briefing = load_briefings(database, container.rulebooks, reader, [decision])[decision.id]
     if decision.stage is DecisionStage.IN_SIGNING and decision.signer_id == caller.account.id:
@@ -66,7 +66,7 @@ def get_decision_briefing(
     language = get_request_language(request)
     decision_warnings = [
         BriefingWarning(warning.code, None, wording.format_message(language, warning.message_key, **warning.facts))
-        for warning in list_decision_warnings(database, container.paper_sources, stored, decision, caller.at)
+        for warning in list_decision_warnings(database, container.paper_sources, stored_decision, decision, caller.at)
     ]
     return DecisionBriefing(
         id=decision.id,
@@ -123,8 +123,8 @@ def get_ballot_briefing(
     """Get each candidate's deed, results, score, bloc vote and warnings, as the ballot's page shows them."""
     ballot = get_visible_ballot(container.case_queries, visibility, ballot_id).ballot
     reader = Reader(caller.actor, caller.at, visibility)
-    exits = find_removed_candidates(container.case_queries, ballot.owner)
-    return _build_voter_briefing(container, reader, get_request_language(request), ballot.slate, exits)
+    exits_by_nomination_id = find_removed_candidates(container.case_queries, ballot.owner)
+    return _build_voter_briefing(container, reader, get_request_language(request), ballot.slate, exits_by_nomination_id)
 
 
 @router.get(
@@ -146,7 +146,7 @@ def get_sitting_briefing(
     sitting = get_visible_sitting(container.case_queries, visibility, sitting_id)
     reader = Reader(caller.actor, caller.at, visibility)
     language = get_request_language(request)
-    briefing = _build_voter_briefing(container, reader, language, sitting.agenda, exits={})
+    briefing = _build_voter_briefing(container, reader, language, sitting.agenda, exits_by_nomination_id={})
     if find_pending_count(sitting.paper_counts) is None:
         return briefing
 
@@ -159,18 +159,22 @@ def _build_voter_briefing(
     reader: Reader,
     language: Language,
     candidates: Sequence[Candidate],
-    exits: Mapping[str, CandidateExit],
+    exits_by_nomination_id: Mapping[str, CandidateExit],
 ) -> VoterBriefing:
     queries = container.case_queries
     cases = queries.find_nominations_by_id(candidate.nomination_id for candidate in candidates).values()
-    summaries = load_summaries_for_today(container.database, container.rulebooks, reader, cases)
-    profiles = build_candidate_profiles(queries, cases, summaries)
+    summaries_by_case_id = load_summaries_for_today(container.database, container.rulebooks, reader, cases)
+    profiles_by_case_id = build_candidate_profiles(queries, cases, summaries_by_case_id)
 
     briefing_candidates = []
     for candidate in candidates:
-        if profile := profiles.get(candidate.nomination_id):  # a count from paper may name a unit without a dossier
-            removal = _format_removal(container.wording, language, exits.get(candidate.nomination_id))
-            briefing_candidates.append(_build_candidate(container.wording, language, profile, removal))
+        if profile := profiles_by_case_id.get(
+            candidate.nomination_id
+        ):  # a count from paper may name a unit without a dossier
+            removal_text = _format_removal(
+                container.wording, language, exits_by_nomination_id.get(candidate.nomination_id)
+            )
+            briefing_candidates.append(_build_candidate(container.wording, language, profile, removal_text))
     return VoterBriefing(tuple(briefing_candidates))
 
 
@@ -183,7 +187,7 @@ def _format_removal(wording: Wording, language: Language, candidate_exit: Candid
 
 
 def _build_candidate(
-    wording: Wording, language: Language, profile: CandidateProfile, removal: str | None
+    wording: Wording, language: Language, profile: CandidateProfile, removal_text: str | None
 ) -> BriefingCandidate:
     summary = profile.summary
     bloc_vote, _council_vote = build_vote_summaries(wording, language, summary.votes)
@@ -207,5 +211,5 @@ def _build_candidate(
         rank=profile.place or None,
         bloc_vote=bloc_vote,
         warnings=tuple(warnings),
-        removal=removal,
+        removal=removal_text,
     )

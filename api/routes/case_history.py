@@ -6,7 +6,7 @@ from typing import Annotated
 from fastapi import APIRouter, Path
 
 from api.routes.paging import OptionalPage, paginate_list
-from api.routes.query_params import CallerVisibility, RecordsAsOf
+from api.routes.query_params import CallerVisibility, CaseQueriesAsOf
 from api.schemas import examples
 from api.schemas.responses import Listed
 from api.services.visibility import get_visible_decision, get_visible_round, get_visible_sitting
@@ -31,12 +31,12 @@ def _add_history_route(case_type: str, find_case: Callable[[CaseQueries, Visibil
     def list_case_history(
         case_id: Annotated[str, Path(alias=f"{case_type}_id")],
         visibility: CallerVisibility,
-        records: RecordsAsOf,
+        queries: CaseQueriesAsOf,
         page: OptionalPage,
     ) -> Listed[SealedEntry]:
         """List the case's hash-chained audit entries in order, as far as the caller may read them."""
-        case = find_case(records, visibility, case_id)
-        return paginate_list(records.list_chain_entries(case.chain, visibility), page)
+        case = find_case(queries, visibility, case_id)
+        return paginate_list(queries.list_chain_entries(case.chain, visibility), page)
 
 
 _add_history_route("round", get_visible_round)

@@ -50,11 +50,11 @@ router = APIRouter(prefix=PREFIX)
 class CodecCorsMiddleware:
     """ASGI middleware: CORS with credentials for the Temporal UI, on the codec's paths only."""
 
-    def __init__(self, app: ASGIApp, page: str) -> None:
+    def __init__(self, app: ASGIApp, temporal_ui_url: str) -> None:
         self._app = app
         self._with_cors = CORSMiddleware(
             app,
-            allow_origins=[page] if page else [],
+            allow_origins=[temporal_ui_url] if temporal_ui_url else [],
             allow_credentials=True,
             allow_methods=["POST"],
             allow_headers=["content-type", "x-namespace"],
@@ -84,20 +84,20 @@ async def decrypt_temporal_payloads(request: Request, caller: ReadOnlyCaller, co
         raise RequestInvalid(payloads=str(error)) from error
 
     codec = container.client.data_converter.payload_codec
-    unit_ids_by_disciplined_subject: dict[str, str] = {}
+    unit_ids_by_disciplined_record_id: dict[str, str] = {}
 
     def inspect_object(json_object: dict[str, Any]) -> dict[str, Any]:
         match json_object:
-            case {"disciplines": [_, *_], "subject_id": str(subject_id), "unit_id": str(unit_id)}:  # a `SubjectRecord`
-                unit_ids_by_disciplined_subject[subject_id] = unit_id
+            case {"disciplines": [_, *_], "subject_id": str(record_id), "unit_id": str(unit_id)}:  # a `SubjectRecord`
+                unit_ids_by_disciplined_record_id[record_id] = unit_id
         return _mask_vote_fields(json_object)
 
     decrypted_batch = Payloads(
         payloads=[await _decrypt_payload(codec, payload, inspect_object) for payload in encrypted_batch.payloads]
     )
-    for subject_id, unit_id in unit_ids_by_disciplined_subject.items():
+    for record_id, unit_id in unit_ids_by_disciplined_record_id.items():
         log_read = container.database.user_data.log_discipline_read
-        await run_in_threadpool(log_read, subject_id, unit_id, caller.actor, caller.at)
+        await run_in_threadpool(log_read, record_id, unit_id, caller.actor, caller.at)
     return Response(MessageToJson(decrypted_batch), media_type="application/json")
 
 
@@ -120,5 +120,7 @@ async def _decrypt_payload(
 
 def _mask_vote_fields(json_object: dict[str, Any]) -> dict[str, Any]:
     """Mask written votes, which are secret until the count."""
-    hidden = {name for key in VOTE_REVEALING_FIELDS.keys() & json_object.keys() for name in VOTE_REVEALING_FIELDS[key]}
-    return {name: "…" if name in hidden else value for name, value in json_object.items()}
+    masked_names = {
+        name for key in VOTE_REVEALING_FIELDS.keys() & json_object.keys() for name in VOTE_REVEALING_FIELDS[key]
+    }
+    return {name: "…" if name in masked_names else value for name, value in json_object.items()}

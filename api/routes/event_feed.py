@@ -83,32 +83,33 @@ class EventFeed:
     container: AppContainer
     filters: Annotated[HistoryFilter, Depends(build_event_filter)]
 
-    async def list_events_after(self, after: int, limit: int) -> Heard:
-        """List the events after position `after`; raise Unknown if that is beyond the end of the feed."""
-        return await run_in_threadpool(self._read_events_after, after, limit)
+    async def list_events_after(self, after_position: int, limit: int) -> Heard:
+        """List the events after this position in the audit log; raise Unknown if it is beyond the end of the feed."""
+        return await run_in_threadpool(self._read_events_after, after_position, limit)
 
-    def _read_events_after(self, after: int, limit: int) -> Heard:
-        order = self.container.database.audit_order
-        batch = order.list_visible_entries_after(after, self.filters, limit)
-        return Heard(order.build_events(batch.entries, self.container.settings.public_url), batch.end_position)
+    def _read_events_after(self, after_position: int, limit: int) -> Heard:
+        audit_order = self.container.database.audit_order
+        batch = audit_order.list_visible_entries_after(after_position, self.filters, limit)
+        return Heard(audit_order.build_events(batch.entries, self.container.settings.public_url), batch.end_position)
 
-    async def wait_for_events(self, after: int, limit: int, seconds: float) -> Heard:
-        until = asyncio.get_running_loop().time() + seconds
-        batch = await self.list_events_after(after, limit)
+    async def wait_for_events(self, after_position: int, limit: int, seconds: float) -> Heard:
+        """Return the next events, waiting up to `seconds` for one. A batch's `reached` is the last position read."""
+        deadline = asyncio.get_running_loop().time() + seconds
+        batch = await self.list_events_after(after_position, limit)
         watcher = self.container.audit_log_watcher
         account_id = self.caller.account.id
-        while not batch.items and await watcher.wait_for_growth(batch.reached, until, account_id):
+        while not batch.items and await watcher.wait_for_growth(batch.reached, deadline, account_id):
             batch = await self.list_events_after(batch.reached, limit)
         return batch
 
-    async def stream_event_batches(self, after: int, limit: int, seconds: float) -> AsyncIterator[Heard]:
-        until = asyncio.get_running_loop().time() + seconds
-        while (remaining := until - asyncio.get_running_loop().time()) > 0:
-            batch = await self.wait_for_events(after, limit, remaining)
+    async def stream_event_batches(self, after_position: int, limit: int, seconds: float) -> AsyncIterator[Heard]:
+        deadline = asyncio.get_running_loop().time() + seconds
+        while (seconds_left := deadline - asyncio.get_running_loop().time()) > 0:
+            batch = await self.wait_for_events(after_position, limit, seconds_left)
             yield batch
             if self.container.audit_log_watcher.is_closed:
                 return
-            after = batch.reached
+            after_position = batch.reached
 
 
 CallerEventFeed = Annotated[EventFeed, Depends()]
@@ -121,7 +122,7 @@ After = Annotated[int, Query(ge=0, description="`reached` of the answer before; 
     responses=describe(examples.EVENT_BATCH, errors.Unknown, errors.EventTypeUnknown, TooManyRequests),
 )
 async def poll_events(
-    following: CallerEventFeed,
+    feed: CallerEventFeed,
     page_size: PageSize,
     after: After = 0,
     wait: Annotated[int, Query(ge=0, le=MAX_WAIT_SECONDS, description="Seconds.")] = 0,
@@ -134,15 +135,15 @@ async def poll_events(
     response has `is_closed`. Ignore `is_closed` on earlier events, since a withdrawn nomination can be proposed
     again.
     """
-    return await following.wait_for_events(after, page_size, wait)
+    return await feed.wait_for_events(after, page_size, wait)
 
 
 async def resolve_stream_start(
-    following: CallerEventFeed, after: After = 0, last_event_id: Annotated[str, Header()] = ""
+    feed: CallerEventFeed, after: After = 0, last_event_id: Annotated[str, Header()] = ""
 ) -> int:
     """Return the stream's start position; raise Unknown before streaming if it is invalid."""
     position = int(last_event_id[:MAX_POSITION_DIGITS]) if last_event_id.isdecimal() else after
-    await following.list_events_after(position, 1)
+    await feed.list_events_after(position, 1)
     return position
 
 
@@ -154,14 +155,14 @@ async def resolve_stream_start(
     responses=describe_errors(errors.Unknown, errors.EventTypeUnknown),
 )
 async def stream_events(
-    following: CallerEventFeed, after: Annotated[int, Depends(resolve_stream_start)]
+    feed: CallerEventFeed, after: Annotated[int, Depends(resolve_stream_start)]
 ) -> AsyncIterator[ServerSentEvent]:
     """Stream the events as server-sent events, each with its `place` as `id`.
 
     A stream ends after five minutes. Reconnect with `Last-Event-ID`, as browsers do, to miss
     nothing.
     """
-    async for batch in following.stream_event_batches(after, MAX_PAGE_SIZE, MAX_STREAM_SECONDS):
+    async for batch in feed.stream_event_batches(after, MAX_PAGE_SIZE, MAX_STREAM_SECONDS):
         for event in batch.items:
             yield ServerSentEvent(id=str(event.place), data=event)
         # An id without data fires no event, but advances the client's Last-Event-ID.

@@ -55,10 +55,10 @@ async def upload_document(
 
     The type is detected from the content, and the name is sanitised (see docs/operations.md).
     """
-    async with request.form() as fields:
-        file = require_form_file(fields)
-        kind = read_form_text(fields, "kind", "other", MAX_KIND_LENGTH)
-        reference = await container.store_upload(file, kind, caller.account.id, caller.at)
+    async with request.form() as form:
+        file = require_form_file(form)
+        file_kind = read_form_text(form, "kind", "other", MAX_KIND_LENGTH)
+        reference = await container.store_upload(file, file_kind, caller.account.id, caller.at)
     response.headers["Location"] = f"/api/v1/documents/{reference.sha256}"
     return reference
 

@@ -46,22 +46,24 @@ router = APIRouter(route_class=FormRoute, include_in_schema=False)
 
 def parse_form_as_model(model: type[ModelT], form: FormData) -> ModelT:
     """Validate the form as `model`; raise RequestValidationError for invalid fields, as for a JSON body."""
-    fields: dict[str, object] = {}
-    facts: list[object] = []
+    values_by_field: dict[str, object] = {}
+    declared_facts: list[object] = []
     for name, value in form.multi_items():
         if isinstance(value, UploadFile):
             if name in model.model_fields and name not in {"dossier", "facts"}:
                 raise build_validation_error("takes text, and was given a file", "body", name)
         elif name == "initiatives" and value:
-            fields[name] = form.getlist(name)
+            values_by_field[name] = form.getlist(name)
         elif name == "facts" and value:
-            facts += _parse_json_items(name, value)
-            fields[name] = facts
-        elif value and fields.setdefault(name, value) != value:  # a browser also sends the fields that were left empty
+            declared_facts += _parse_json_items(name, value)
+            values_by_field[name] = declared_facts
+        elif (
+            value and values_by_field.setdefault(name, value) != value
+        ):  # a browser also sends the fields that were left empty
             raise build_validation_error(TWO_VALUES_MESSAGE, "body", name)
 
     try:
-        return model.model_validate(fields)
+        return model.model_validate(values_by_field)
     except ValidationError as error:
         errors = [field_error | {"loc": ("body", *field_error["loc"])} for field_error in error.errors()]
         raise RequestValidationError(errors) from None
@@ -101,8 +103,8 @@ async def issue_api_token_as_plain_text(
 async def issue_api_token_for_swagger(request: Request, response: Response, container: AppContainer) -> dict[str, str]:
     """Issue a token for a day, as the password flow of OAuth 2 does. Swagger UI signs in with it."""
     async with open_utf8_form(request) as form:
-        fields = {"login": form.get("username", ""), "password": form.get("password", "")}
-    body = parse_form_as_model(ProgramSignIn, FormData(fields, name="Swagger UI", days="1"))
+        credentials = {"login": form.get("username", ""), "password": form.get("password", "")}
+    body = parse_form_as_model(ProgramSignIn, FormData(credentials, name="Swagger UI", days="1"))
     return {"access_token": (await issue_api_token(body, request, response, container)).token, "token_type": "bearer"}
 
 
@@ -114,7 +116,7 @@ async def propose_with_uploads(
     key: IdempotencyKey,
     response: Response,
     container: AppContainer,
-    warnings: WarningsDep,
+    act_warnings: WarningsDep,
 ) -> ReceiptWithWarnings:
     """Propose a nomination with uploads. Each file's field name is its kind of paper."""
     await reject_json_sent_as_form(request)
@@ -122,17 +124,19 @@ async def propose_with_uploads(
         proposal = parse_form_as_model(Proposal, form)
         request.state.form_fields = [(name, value) for name, value in form.multi_items() if isinstance(value, str)]
 
-        files = [
+        kinds_and_uploads = [
             (kind, value)
             for kind, value in form.multi_items()
             if isinstance(value, UploadFile) and (value.filename or value.size)
         ]
         try:
-            for kind, _ in files:
+            for kind, _ in kinds_and_uploads:
                 check_file_metadata_text(kind)
         except ValueError as error:
             raise RequestInvalid(**{"body.dossier": str(error)}) from None
-        papers = [await container.store_upload(file, kind, caller.account.id, caller.at) for kind, file in files]
+        stored_files = [
+            await container.store_upload(file, kind, caller.account.id, caller.at) for kind, file in kinds_and_uploads
+        ]
 
-    proposal = proposal.model_copy(update={"dossier": tuple(papers)})
-    return await propose_nomination(proposal, caller, key, response, container.acts, warnings)
+    proposal = proposal.model_copy(update={"dossier": tuple(stored_files)})
+    return await propose_nomination(proposal, caller, key, response, container.acts, act_warnings)

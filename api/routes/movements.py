@@ -17,12 +17,12 @@ router = APIRouter(prefix="/movements", tags=["movements"], route_class=JsonRout
 
 
 @router.get("", summary="The movements", responses=describe_list(examples.MOVEMENT))
-def list_movements(caller: SignedIn, database: DatabaseDep, on: AsOf, page: OptionalPage) -> Listed[Movement]:
+def list_movements(caller: SignedIn, database: DatabaseDep, as_of: AsOf, page: OptionalPage) -> Listed[Movement]:
     """List all movements, latest end date first."""
-    return paginate_list(database.movements.list_movements(on), page)
+    return paginate_list(database.movements.list_movements(as_of), page)
 
 
 add_case_creation_route(
-    router, LaunchMovement, "LaunchedMovement", service=lambda acts: acts.movements.launch_movement, location=""
+    router, LaunchMovement, "LaunchedMovement", select_service=lambda acts: acts.movements.launch_movement, location=""
 )
 add_act_routes(router, REQUESTS)

@@ -55,8 +55,8 @@ def download_inclusion_proof(code: str, container: AppContainer) -> PlainTextRes
     """Download the proof in C2SP's `tlog-proof` format. Papers issued since the log began embed the same one."""
     paper_status = verify_paper_by_code(code, container)
     proof = require_found(find_inclusion_proof(container.database, paper_status), "paper", code[:64])
-    name = f"{paper_status.code}.tlog-proof"
-    headers = {"Content-Disposition": f'attachment; filename="{name}"'}
+    file_name = f"{paper_status.code}.tlog-proof"
+    headers = {"Content-Disposition": f'attachment; filename="{file_name}"'}
     return PlainTextResponse(str(proof), headers=headers)
 
 
@@ -80,10 +80,10 @@ async def verify_uploaded_pdf(request: Request, container: AppContainer) -> Chec
 
     Each signature gets four independent results: `intact`, `valid`, `trusted` and `covers_file`.
     """
-    container.public_limits.checks.consume_token(get_client_ip(request))
+    container.public_limits.file_checks.consume_token(get_client_ip(request))
     container.file_verifier.require_free_slot()
-    async with request.form() as fields:
-        return await container.file_verifier.verify_file(require_form_file(fields).file)
+    async with request.form() as form:
+        return await container.file_verifier.verify_file(require_form_file(form).file)
 
 
 @router.get(

@@ -19,7 +19,7 @@ router = APIRouter(prefix="/log")
 @router.get("/checkpoint")
 def get_log_checkpoint(request: Request, container: AppContainer) -> Response:
     """Return the newest signed checkpoint: the log's size and root hash."""
-    container.public_limits.questions.consume_token(get_client_ip(request))
+    container.public_limits.lookups.consume_token(get_client_ip(request))
     checkpoint = require_found(container.database.transparency_log.get_recent_or_sign_checkpoint(), "log", "checkpoint")
     return PlainTextResponse(str(checkpoint), headers={"Cache-Control": CACHE_BRIEFLY})
 
@@ -28,18 +28,21 @@ def get_log_checkpoint(request: Request, container: AppContainer) -> Response:
 def get_log_tile(path: str, request: Request, container: AppContainer) -> Response:
     """Return a tile of up to 256 hashes, or under ``entries`` the length-prefixed leaves."""
     container.public_limits.tiles.consume_token(get_client_ip(request))
-    log = container.database.transparency_log
-    is_entries = path.startswith("entries/")
+    transparency_log = container.database.transparency_log
+    asks_for_entries = path.startswith("entries/")
     try:
-        level, index, width = parse_tile_path(path.replace("entries/", "0/", 1) if is_entries else path)
+        level, tile_index, hash_count = parse_tile_path(path.replace("entries/", "0/", 1) if asks_for_entries else path)
     except ProofFault as error:
         raise Unknown(noun="log", id=path[:64]) from error
 
-    if is_entries:
-        chunks = [len(entry_hash).to_bytes(2) + entry_hash for entry_hash in log.read_entry_hashes(index, width)]
+    if asks_for_entries:
+        chunks = [
+            len(entry_hash).to_bytes(2) + entry_hash
+            for entry_hash in transparency_log.read_entry_hashes(tile_index, hash_count)
+        ]
     else:
-        chunks = [*log.read_tile_hashes(level, index, width)]
-    if len(chunks) < width:
+        chunks = [*transparency_log.read_tile_hashes(level, tile_index, hash_count)]
+    if len(chunks) < hash_count:
         raise Unknown(noun="log", id=path[:64])
 
     headers = {"Cache-Control": CACHE_FOREVER}

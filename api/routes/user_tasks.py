@@ -25,10 +25,11 @@ def list_own_tasks(
 ) -> Listed[TaskShown]:
     """List the caller's tasks with their legal clauses, soonest due first; those awaiting an opinion last."""
     agencies_by_task = {todo.task: todo.agencies for todo in queries.list_todos(caller.actor, caller.at)}
-    deeds = queries.find_deeds_of_tasks(agencies_by_task)
+    deeds_by_task = queries.find_deeds_of_tasks(agencies_by_task)
     deadline_sources = DeadlineSources(queries, rulebooks)
     return paginate_list(
-        add_links_to_tasks(links, TaskShown.from_tasks(agencies_by_task, deeds, deadline_sources, caller.at)), page
+        add_links_to_tasks(links, TaskShown.from_tasks(agencies_by_task, deeds_by_task, deadline_sources, caller.at)),
+        page,
     )
 
 

@@ -48,18 +48,18 @@ def build_rule_pack_examples() -> dict[str, object]:
     They appear only in the stored OpenAPI document.
     """
     packs = RulePacks.load()
-    rules = packs.select_rulebook_for_year(2023)
+    rulebook = packs.select_rulebook_for_year(2023)
     edition = packs.list_editions()[1]
-    flag_rule = rules.award(FLAG)
-    award = AwardShown.from_edition(edition, rules, FLAG, date(2024, 1, 1))
-    difference = Difference(award.provisions[0].path, None, award.provisions[0])
+    flag_rule = rulebook.award(FLAG)
+    award_response = AwardShown.from_edition(edition, rulebook, FLAG, date(2024, 1, 1))
+    difference = Difference(award_response.provisions[0].path, None, award_response.provisions[0])
     holiday = OwnDay(date(2026, 6, 12), is_worked=False, occasion="Lễ hội", citation=flag_rule.citation)
     what_if = WhatIf.model_validate(cast(Any, WhatIf.model_config)["json_schema_extra"]["examples"][0])
 
-    ballot = build_ballot(rules)
+    ballot = build_ballot(rulebook)
     turnout = Turnout(ballot.id, 1, 2, ballot.roll[1:])
     open_ballot = BallotShown.from_ballot_view(BallotView(ballot, BallotStage.OPEN, turnout, None), DEEDS)
-    count = PublishedCount(
+    published_count = PublishedCount(
         ballot=ballot,
         sealed=(HASH,),
         papers=(_BALLOT_PAPER,),
@@ -69,22 +69,22 @@ def build_rule_pack_examples() -> dict[str, object]:
     )
 
     return {
-        "ballots-count": json.loads(count_file.serialize_published_count(count)),
+        "ballots-count": json.loads(count_file.serialize_published_count(published_count)),
         "ballots-get": open_ballot,
         "ballots-list": {"items": [open_ballot], "next_cursor": ""},
-        "nominations-explain": explain_case_status(NOMINATION, rules, (), AT),
+        "nominations-explain": explain_case_status(NOMINATION, rulebook, (), AT),
         "organisation-awards": AwardsShown(
             year=2023,
-            pack_id=rules.pack_id,
-            pack_sha256=rules.pack_sha256,
-            chosen_because=rules.chosen_because,
+            pack_id=rulebook.pack_id,
+            pack_sha256=rulebook.pack_sha256,
+            chosen_because=rulebook.chosen_because,
             awards=(flag_rule,),
         ),
         "organisation-own_rules": OwnRules(
             2, (OwnRule("council_ballot.quorum", "", ("3/4",), flag_rule.citation),), (holiday,)
         ),
-        "rounds-round_minutes": build_round_minutes(ROUND, rules),
-        "rules-award": replace(award, provisions=award.provisions[:2]),
+        "rounds-round_minutes": build_round_minutes(ROUND, rulebook),
+        "rules-award": replace(award_response, provisions=award_response.provisions[:2]),
         "rules-diff": {"items": [difference], "next_cursor": ""},
         "rules-get": replace(edition, provisions=edition.provisions[:2], text=f"{edition.text[:80]}…"),
         "rules-list": {"items": [EditionShown.from_edition(edition)], "next_cursor": ""},
@@ -97,13 +97,13 @@ def build_rule_pack_examples() -> dict[str, object]:
     }
 
 
-def build_ballot(rules: Rulebook) -> Ballot:
+def build_ballot(rulebook: Rulebook) -> Ballot:
     return Ballot(
         id="2023.vhxh.b1",
         owner="round:2023.vhxh",
         workflow_id="round:2023.vhxh",
         slate=(CANDIDATE,),
-        rules=(AwardBallotRule(FLAG, rules.award(FLAG).bloc_ballot),),
+        rules=(AwardBallotRule(FLAG, rulebook.award(FLAG).bloc_ballot),),
         voter_role=Role.UNIT_OFFICER,
         roll=(Voter("ban-dan-toc", "Ban Dân tộc"), Voter("so-y-te", "Sở Y tế")),
         electorate=2,

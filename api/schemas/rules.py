@@ -62,19 +62,19 @@ class AwardShown:
     prizes: tuple[Money, ...]
 
     @classmethod
-    def from_edition(cls, edition: Edition, rulebook: Rulebook, award_id: str, on: date) -> "AwardShown":
+    def from_edition(cls, edition: Edition, rulebook: Rulebook, award_id: str, day: date) -> "AwardShown":
         """Build the response for one award; raise Unknown if the edition has no such award."""
         provisions = edition.list_award_provisions(award_id)
         rule = rulebook.award(award_id)
         prizes = tuple(
-            Money(prize.subject, str(prize.multiple), _calculate_prize_or_none(rule, prize.subject, rulebook, on), on)
+            Money(prize.subject, str(prize.multiple), _calculate_prize_or_none(rule, prize.subject, rulebook, day), day)
             for prize in rule.prizes
         )
         return cls(edition.id, rule, provisions, prizes)
 
 
-def _calculate_prize_or_none(rule: AwardRule, subject: SubjectKind, rulebook: Rulebook, on: date) -> int | None:
+def _calculate_prize_or_none(rule: AwardRule, subject_kind: SubjectKind, rulebook: Rulebook, day: date) -> int | None:
     try:
-        return calculate_prize(rule, subject, rulebook, on) or None
+        return calculate_prize(rule, subject_kind, rulebook, day) or None
     except PrizeUncertain:
         return None

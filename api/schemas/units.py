@@ -62,7 +62,10 @@ class UnitShown:
 
     @classmethod
     def from_unit_histories(cls, units: UnitHistories, unit_id: str, today: date) -> "UnitShown":
-        current = vars(UnitNow.from_unit_histories(units, unit_id, today))
+        current_fields = vars(UnitNow.from_unit_histories(units, unit_id, today))
         return build_from_attributes(
-            cls, units.get_history(unit_id), **current, carried_on_by=units.resolve_active_unit_id(unit_id, today)
+            cls,
+            units.get_history(unit_id),
+            **current_fields,
+            carried_on_by=units.resolve_active_unit_id(unit_id, today),
         )

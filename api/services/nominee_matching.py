@@ -84,11 +84,11 @@ class NomineeMatch:
         particulars = replace(candidature.particulars, address=record.workplace)
         return replace(candidature, workplace=record.workplace, particulars=particulars)
 
-    def apply_answer(self, subject_id: str) -> Candidature | None:
+    def apply_answer(self, chosen_record_id: str) -> Candidature | None:
         """Return the candidature for the record that the user chose; None if a choice is needed and none was made."""
-        if chosen_record := next((record for record in self.namesakes if record.id == subject_id), None):
+        if chosen_record := next((record for record in self.namesakes if record.id == chosen_record_id), None):
             return self.use_record(chosen_record)
-        if subject_id == self.as_new.subject_id:
+        if chosen_record_id == self.as_new.subject_id:
             return self.as_new
         return None if self.is_in_doubt else self.candidature
 
@@ -102,12 +102,12 @@ class NomineeFinder:
         units: UnitHistories,
         actor: Actor,
         unit_id: str,
-        rules: Mapping[str, AwardRule],
+        rules_by_award_id: Mapping[str, AwardRule],
         at: datetime,
     ) -> None:
         self._database = database
         self.unit_id = unit_id
-        self._rules = rules
+        self._rules_by_award_id = rules_by_award_id
         self._readable_unit_ids = {unit_id, *actor.scopes(Role.UNIT_OFFICER, at)}
         self._today = to_local_date(at)
         self._units = units
@@ -135,16 +135,16 @@ class NomineeFinder:
         for nominee in nominees:
             if nominee.candidature.subject_name:
                 identities.add(nominee.to_identity())
-                identities.add(self._place(nominee).to_identity())
+                identities.add(self._set_home_unit(nominee).to_identity())
         self._candidates = self._database.subject_records.load_candidates(identities)
 
     def remember(self, candidature: Candidature) -> None:
         """Add a spreadsheet row's details to the cached record, so that later rows are compared with them."""
-        typed_record = build_new_record(TypedNominee(candidature, states_workplace=True).to_identity(), "", ())
-        subject_id = candidature.subject_id
-        cached_record = self._candidates.by_id.get(subject_id) or replace(typed_record, id=subject_id)
-        birth = max(cached_record.birth, typed_record.birth, key=len)
-        staff_number = cached_record.staff_number or typed_record.staff_number
+        record_from_row = build_new_record(TypedNominee(candidature, states_workplace=True).to_identity(), "", ())
+        record_id = candidature.subject_id
+        cached_record = self._candidates.by_id.get(record_id) or replace(record_from_row, id=record_id)
+        birth = max(cached_record.birth, record_from_row.birth, key=len)
+        staff_number = cached_record.staff_number or record_from_row.staff_number
         self._candidates.add(replace(cached_record, birth=birth, staff_number=staff_number))
 
     def find(self, nominee: TypedNominee) -> NomineeMatch:
@@ -154,7 +154,7 @@ class NomineeFinder:
         if not candidature.home_unit_id and (not name or self.is_name_of_proposer(name)):
             return NomineeMatch(self._as_proposer_itself(candidature))
 
-        nominee_with_home_unit = self._place(nominee)
+        nominee_with_home_unit = self._set_home_unit(nominee)
         if nominee_with_home_unit.candidature.is_other_unit_itself:
             return NomineeMatch(nominee_with_home_unit.candidature)
 
@@ -168,7 +168,7 @@ class NomineeFinder:
     def fill_from_record(self, candidature: Candidature) -> Candidature:
         """Complete a candidature that names its record by id; raise SubjectElsewhere if the actor may not read it."""
         if candidature.home_unit_id:
-            candidature = self._place(TypedNominee(candidature, states_workplace=True)).candidature
+            candidature = self._set_home_unit(TypedNominee(candidature, states_workplace=True)).candidature
         if candidature.is_other_unit_itself:
             return candidature
         if candidature.record_unit_id not in self._readable_unit_ids:
@@ -187,7 +187,7 @@ class NomineeFinder:
             return self._as_proposer_itself(replace(candidature, subject_id=""))
         candidature_without_id = replace(candidature, subject_id="", subject_name=name)
         if is_other_record and home_unit.find_unit_that_is_nominee(candidature_without_id, self._unit_names):
-            return self._place(TypedNominee(candidature_without_id, states_workplace=True)).candidature
+            return self._set_home_unit(TypedNominee(candidature_without_id, states_workplace=True)).candidature
 
         if record is None or not is_record_in_unit:
             return candidature
@@ -198,27 +198,27 @@ class NomineeFinder:
         is_inherited = self._units.resolve_active_unit_id(record.unit_id, self._today) == unit_id
         return record.unit_id == unit_id or (is_inherited and record.id != record.unit_id)
 
-    def _find_record(self, subject_id: str) -> Subject | None:
+    def _find_record(self, record_id: str) -> Subject | None:
         with suppress(Unknown):
-            return self._database.subject_records.subject(subject_id)
+            return self._database.subject_records.subject(record_id)
         return None
 
     def is_name_of_proposer(self, name: str) -> bool:
         return is_name_of_unit(name, self._units.get_history(self.unit_id).all_names, self._province.name)
 
-    def _as_proposer_itself(self, typed: Candidature) -> Candidature:
+    def _as_proposer_itself(self, candidature: Candidature) -> Candidature:
         """Make the proposing unit the nominee. Papers keep the words that were typed before its name."""
-        particulars = typed.particulars
-        if typed.subject_name:
+        particulars = candidature.particulars
+        if candidature.subject_name:
             unit_name = self._units.get_history(self.unit_id).name_on(self._today)
             particulars = Particulars(
                 state_order=particulars.state_order,
                 printed_details=particulars.printed_details,
-                name_prefix=find_name_prefix(typed.subject_name, unit_name),
+                name_prefix=find_name_prefix(candidature.subject_name, unit_name),
             )
-        return replace(typed, subject_name="", workplace="", particulars=particulars)
+        return replace(candidature, subject_name="", workplace="", particulars=particulars)
 
-    def _place(self, nominee: TypedNominee) -> TypedNominee:
+    def _set_home_unit(self, nominee: TypedNominee) -> TypedNominee:
         """Set the nominee's home unit.
 
         Use the unit that was given. Otherwise use a unit named in the nominee's name or workplace, if the award
@@ -244,10 +244,12 @@ class NomineeFinder:
         uses_home_unit = candidature.home_unit_id or is_unit_itself or self._is_allowed(placed_candidature)
         return replace(nominee, candidature=placed_candidature) if uses_home_unit else nominee
 
-    def _is_allowed(self, placed: Candidature) -> bool:
+    def _is_allowed(self, candidature: Candidature) -> bool:
         """Return whether the proposing unit may propose this award for a nominee of the candidature's home unit."""
         try:
-            home_unit.check_may_propose_for_home_unit(placed, self._rules[placed.award_id], self._units)
+            home_unit.check_may_propose_for_home_unit(
+                candidature, self._rules_by_award_id[candidature.award_id], self._units
+            )
         except DomainError:
             return False
         return True
@@ -255,14 +257,14 @@ class NomineeFinder:
     def _match(self, nominee: TypedNominee) -> NomineeMatch:
         """Match the nominee against the records of their unit."""
         identity = nominee.to_identity()
-        candidates = self._candidates.list_for(identity)
-        match = match_identity(identity, candidates)
+        similar_records = self._candidates.list_for(identity)
+        match = match_identity(identity, similar_records)
         if identity.unit_id not in self._readable_unit_ids:
             return NomineeMatch(replace(nominee.candidature, subject_id=self._choose_record_without_asking(identity)))
 
         new_candidature = replace(nominee.candidature, subject_id=build_new_record_id(identity, self._candidates.by_id))
         if match.outcome is MatchOutcome.NEW:
-            for record in candidates:
+            for record in similar_records:
                 is_alike = is_same_name(record.name, identity.name) and _has_workplace(record, identity)
                 if is_alike and not can_subject_be_both_kinds(record.kind, identity.kind):
                     # The user probably chose the wrong kind of nominee. With this record, the proposal is refused.
@@ -271,7 +273,9 @@ class NomineeFinder:
         is_in_doubt = match.outcome is MatchOutcome.POSSIBLE_NAMESAKE
         namesakes: Iterable[Subject] = ()
         if identity.kind in NON_UNIT_SUBJECT_KINDS:
-            namesakes = [follow_joins(record, candidates) for record in candidates if record.kind is identity.kind]
+            namesakes = [
+                follow_joins(record, similar_records) for record in similar_records if record.kind is identity.kind
+            ]
         elif is_in_doubt:
             namesakes = match.records
         return NomineeMatch(new_candidature, match.records, is_in_doubt, tuple(dict.fromkeys(namesakes)))
@@ -299,9 +303,9 @@ def may_be_on_record_at(database: Database, candidature: Candidature, unit_id: s
     """Return whether a person or household without a record in their own unit may have one in ``unit_id``."""
     if candidature.subject_kind not in NON_UNIT_SUBJECT_KINDS:
         return False
-    own_identity = TypedNominee(candidature, states_workplace=True).to_identity()
-    identity_in_unit = replace(own_identity, unit_id=unit_id)
-    candidates = database.subject_records.load_candidates({own_identity, identity_in_unit})
+    identity_at_home = TypedNominee(candidature, states_workplace=True).to_identity()
+    identity_in_unit = replace(identity_at_home, unit_id=unit_id)
+    candidates = database.subject_records.load_candidates({identity_at_home, identity_in_unit})
     if candidature.subject_id in candidates.by_id:
         return False
     return match_identity(identity_in_unit, candidates.list_for(identity_in_unit)).outcome is not MatchOutcome.NEW

@@ -26,16 +26,16 @@ class MoveWarnings:
     at: datetime
 
     def list_warnings(self, cases: Collection[Candidature | Nomination]) -> tuple[WarningShown, ...]:
-        subject_ids = {case.subject_id for case in cases if case.subject_id}
-        moves = self.database.subject_records.map_moves(subject_ids) if subject_ids else {}
-        if not moves:
+        record_ids = {case.subject_id for case in cases if case.subject_id}
+        moves_by_record_id = self.database.subject_records.map_moves(record_ids) if record_ids else {}
+        if not moves_by_record_id:
             return ()
 
         visibility = compute_visibility(self.database.case_queries, self.actor, self.at)
         warnings: list[WarningShown] = []
         for case in cases:
-            if case.subject_id in moves and may_read_unit_data(visibility, case.record_unit_id):
-                move = moves[case.subject_id]
+            if case.subject_id in moves_by_record_id and may_read_unit_data(visibility, case.record_unit_id):
+                move = moves_by_record_id[case.subject_id]
                 warnings.append(self._build_warning("nominee_moved", name=case.subject_name, day=move.day))
                 warnings += self._warn_of_other_nominations(case, move, visibility)
         return tuple(dict.fromkeys(warnings))
@@ -55,5 +55,5 @@ class MoveWarnings:
                     year=str(other_case.year),
                 )
 
-    def _build_warning(self, code: str, **facts: object) -> WarningShown:
-        return WarningShown(code, self.wording.format_message(self.language, f"act_warning.{code}", **facts))
+    def _build_warning(self, code: str, **params: object) -> WarningShown:
+        return WarningShown(code, self.wording.format_message(self.language, f"act_warning.{code}", **params))

@@ -96,14 +96,15 @@ def verify_and_look_up_pdf(database: Database, examiner: SandboxedExaminer, cont
     queries = database.case_queries
     log_entry = _find_entry_by_embedded_proof(database, examination)
 
-    # Report only issued decisions: the public must not learn of drafts.
+    # Report only issued decisions: the public must not learn of drafts. `stood` and `standing` are published names
+    # for the transparency log's entry and the paper's status.
     checked_file = CheckedFile(examination, stood=log_entry)
     for stage, decision in queries.list_decisions_with_file(file_hash):
-        status = load_paper_status(queries, decision)
-        if stage is PaperStage.ISSUED and (status is None or status.sha256 != file_hash):
-            checked_file = replace(checked_file, standing=status, is_replaced=True)
-        elif status is not None:
-            return CheckedFile(examination, stage, status, log_entry)
+        paper_status = load_paper_status(queries, decision)
+        if stage is PaperStage.ISSUED and (paper_status is None or paper_status.sha256 != file_hash):
+            checked_file = replace(checked_file, standing=paper_status, is_replaced=True)
+        elif paper_status is not None:
+            return CheckedFile(examination, stage, paper_status, log_entry)
     return checked_file
 
 
@@ -116,9 +117,9 @@ def _find_entry_by_embedded_proof(database: Database, examination: Examination) 
 
 
 def load_paper_status(queries: CaseQueries, decision: Decision) -> PaperStanding | None:
-    amended = queries.get_decision(decision.refers_to) if decision.refers_to else None
+    amended_decision = queries.get_decision(decision.refers_to) if decision.refers_to else None
     return build_public_decision_status(
-        decision, queries.list_decision_changes(decision.refers_to or decision.id), amended
+        decision, queries.list_decision_changes(decision.refers_to or decision.id), amended_decision
     )
 
 

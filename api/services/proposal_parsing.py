@@ -29,30 +29,34 @@ from suyton.domain.rules.rulebook import AwardRule
 EnumT = TypeVar("EnumT", bound=StrEnum)
 
 
-def fill_candidature_from_form(database: Database, base: Candidature, fields: Mapping[str, str]) -> Candidature:
+def fill_candidature_from_form(
+    database: Database, initial_candidature: Candidature, submitted_values: Mapping[str, str]
+) -> Candidature:
     """Add the typed fields, which may be incomplete, to a candidature.
 
     `NomineeFinder` then finds the nominee's record. Unrecognised choices fall back to their defaults.
     """
-    kind = _find_enum_member(CommendationKind, fields.get("kind")) or base.kind
-    subject_kind = _find_enum_member(SubjectKind, fields.get("subject_kind")) or base.subject_kind
-    subject_name = " ".join(fields.get("subject_name", "").split())
-    particulars = _read_nominee_details(fields, subject_kind, subject_name)
-    personal_fields = fields if subject_kind is SubjectKind.INDIVIDUAL else {}
+    commendation_kind = _find_enum_member(CommendationKind, submitted_values.get("kind")) or initial_candidature.kind
+    subject_kind = (
+        _find_enum_member(SubjectKind, submitted_values.get("subject_kind")) or initial_candidature.subject_kind
+    )
+    subject_name = " ".join(submitted_values.get("subject_name", "").split())
+    particulars = _read_nominee_details(submitted_values, subject_kind, subject_name)
+    personal_values = submitted_values if subject_kind is SubjectKind.INDIVIDUAL else {}
 
     candidature = replace(
-        base,
-        kind=kind,
+        initial_candidature,
+        kind=commendation_kind,
         subject_kind=subject_kind,
         subject_name=subject_name,
-        occupation=_find_enum_member(Occupation, fields.get("occupation")),
+        occupation=_find_enum_member(Occupation, submitted_values.get("occupation")),
         particulars=particulars,
         workplace=particulars.address,
-        birth=read_typed_birth(personal_fields.get("birth", "")),
-        staff_number=personal_fields.get("staff_number", ""),
-        ground_id=fields.get("ground_id", ""),
+        birth=read_typed_birth(personal_values.get("birth", "")),
+        staff_number=personal_values.get("staff_number", ""),
+        ground_id=submitted_values.get("ground_id", ""),
         achievement_id="",
-        achievement_name=fields.get("achievement", ""),
+        achievement_name=submitted_values.get("achievement", ""),
     )
     return match_achievement(database, candidature)
 
@@ -88,12 +92,12 @@ def check_movement_and_year(database: Database, candidature: Candidature, rule: 
     if is_for_movement or (candidature.achievement_id and rule.ways(CommendationKind.MOVEMENT)):
         queries = database.case_queries
         movements = database.movements.list_movements()
-        own_province_ids = set()
+        unit_province_ids = set()
         for province_id in {movement.province_id for movement in movements}:
             if queries.get_province(province_id).id == queries.get_province_of_unit(candidature.unit_id).id:
-                own_province_ids.add(province_id)
-        own_movements = [movement for movement in movements if movement.province_id in own_province_ids]
-        check_movement_identified(candidature, own_movements)
+                unit_province_ids.add(province_id)
+        province_movements = [movement for movement in movements if movement.province_id in unit_province_ids]
+        check_movement_identified(candidature, province_movements)
     check_year_follows_achievement(candidature, rule, today)
 
 
@@ -101,22 +105,22 @@ def _find_enum_member(members: Iterable[EnumT], text: str | None) -> EnumT | Non
     return next((member for member in members if member == text), None)
 
 
-def _read_nominee_details(fields: Mapping[str, str], kind: SubjectKind, name: str) -> Particulars:
+def _read_nominee_details(submitted_values: Mapping[str, str], kind: SubjectKind, name: str) -> Particulars:
     """Read the particulars (address, honorific, post…) that apply to this kind of subject."""
     particulars = Particulars(
-        state_order=fields.get("state_order", ""), printed_details=fields.get("printed_details", "")
+        state_order=submitted_values.get("state_order", ""), printed_details=submitted_values.get("printed_details", "")
     )
     if not name:
         return particulars
-    particulars = replace(particulars, address=fields.get("address", ""))
+    particulars = replace(particulars, address=submitted_values.get("address", ""))
     if kind is not SubjectKind.INDIVIDUAL:
         return particulars
     return replace(
         particulars,
-        honorific=_find_enum_member(Honorific, fields.get("honorific")),
-        post=fields.get("post", ""),
-        nationality=fields.get("nationality", ""),
-        is_posthumous=fields.get("is_posthumous") == "yes",
+        honorific=_find_enum_member(Honorific, submitted_values.get("honorific")),
+        post=submitted_values.get("post", ""),
+        nationality=submitted_values.get("nationality", ""),
+        is_posthumous=submitted_values.get("is_posthumous") == "yes",
     )
 
 
@@ -146,8 +150,8 @@ def list_grounds(rule: AwardRule, candidature: Candidature | Nomination) -> tupl
     )
 
 
-def must_choose_ground(rule: AwardRule, candidature: Candidature | Nomination) -> bool:
-    """Return whether no standard is preselected. A guessed one would word the letter to the Government."""
+def requires_choice_of_ground(rule: AwardRule, candidature: Candidature | Nomination) -> bool:
+    """Return whether the unit must choose the standard itself, because the letter to the Government depends on it."""
     return rule.is_decided_above and len(list_grounds(rule, candidature)) > 1
 
 

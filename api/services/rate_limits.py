@@ -30,28 +30,28 @@ class _Bucket:
 
 
 class RateLimit:
-    """A per-process token bucket for each IP address or name: ``burst`` tokens, one more per ``seconds_each``."""
+    """A per-process token bucket for each IP address or name: ``burst`` tokens, one more per ``seconds_per_token``."""
 
     def __init__(
         self,
         burst: int,
-        seconds_each: float,
+        seconds_per_token: float,
         clock: Callable[[], float] = time.monotonic,
-        refusal: Callable[..., Exception] = TooManyRequests,
+        make_error: Callable[..., Exception] = TooManyRequests,
     ) -> None:
         self._burst = burst
-        self._seconds_each = seconds_each
+        self._seconds_per_token = seconds_per_token
         self._clock = clock
-        self._refusal = refusal
+        self._make_error = make_error
         self._buckets: OrderedDict[str, _Bucket] = OrderedDict()
         self._lock = threading.Lock()
-        self._turns: WeakValueDictionary[str, asyncio.Lock] = WeakValueDictionary()
+        self._attempt_locks: WeakValueDictionary[str, asyncio.Lock] = WeakValueDictionary()
 
     def consume_token(self, caller: str) -> None:
         """Take a token, or raise the refusal with the seconds until the next one."""
         seconds = self._consume_or_get_wait_seconds(get_rate_limit_key(caller))
         if seconds:
-            raise self._refusal(seconds=str(seconds))
+            raise self._make_error(seconds=str(seconds))
 
     @contextmanager
     def count_failed_attempt(self, caller: str, failure_type: type[Exception]) -> Iterator[None]:
@@ -74,13 +74,13 @@ class RateLimit:
 
         Without it, concurrent correct attempts would exhaust the limit on failures.
         """
-        return self._turns.setdefault(caller, asyncio.Lock())
+        return self._attempt_locks.setdefault(caller, asyncio.Lock())
 
     def _consume_or_get_wait_seconds(self, caller: str) -> int:
         with self._lock:
             now = self._clock()
             bucket = self._buckets.pop(caller, None) or _Bucket(self._burst, now)
-            new_tokens = (now - bucket.filled_at) / self._seconds_each
+            new_tokens = (now - bucket.filled_at) / self._seconds_per_token
             bucket = _Bucket(min(self._burst, bucket.tokens + new_tokens), now)
             self._buckets[caller] = bucket
             while len(self._buckets) > MAX_TRACKED_CALLERS:
@@ -88,17 +88,17 @@ class RateLimit:
 
             if bucket.tokens < 1:
                 # A refused request costs no token, so a retry after the stated delay succeeds.
-                return max(1, math.ceil((1 - bucket.tokens) * self._seconds_each))
+                return max(1, math.ceil((1 - bucket.tokens) * self._seconds_per_token))
             bucket.tokens -= 1
             return 0
 
 
-def get_rate_limit_key(address: str) -> str:
+def get_rate_limit_key(caller: str) -> str:
     """Return the IP address itself, or its /64 network for IPv6."""
     try:
-        ip_address = ipaddress.ip_address(address.partition("%")[0])
+        ip_address = ipaddress.ip_address(caller.partition("%")[0])
     except ValueError:
-        return address
+        return caller
     if isinstance(ip_address, ipaddress.IPv6Address):
         if ip_address.ipv4_mapped is not None:
             return str(ip_address.ipv4_mapped)
@@ -115,26 +115,26 @@ class ExportSlots:
     """Limits how many long lists and packages are exported concurrently."""
 
     def __init__(self) -> None:
-        self._free = threading.BoundedSemaphore(MAX_CONCURRENT_EXPORTS)
+        self._free_slots = threading.BoundedSemaphore(MAX_CONCURRENT_EXPORTS)
 
     @contextmanager
     def hold_slot(self) -> Iterator[None]:
         """Hold an export slot for the ``with`` block; raise ExportsBusy if none is free."""
-        if not self._free.acquire(blocking=False):
+        if not self._free_slots.acquire(blocking=False):
             raise ExportsBusy(seconds=str(EXPORT_RETRY_AFTER_SECONDS))
         try:
             yield
         finally:
-            self._free.release()
+            self._free_slots.release()
 
 
 @dataclass(frozen=True)
 class PublicLimits:
     """Rate limits per IP address for the public endpoints."""
 
-    questions: RateLimit = field(default_factory=lambda: RateLimit(60, 2.0))
+    lookups: RateLimit = field(default_factory=lambda: RateLimit(60, 2.0))
     """Lookups by code and published lists: a burst of 60, then 30 a minute."""
-    checks: RateLimit = field(default_factory=lambda: RateLimit(10, 15.0))
+    file_checks: RateLimit = field(default_factory=lambda: RateLimit(10, 15.0))
     """File verifications, which are CPU-heavy: a burst of 10, then 4 a minute."""
     tiles: RateLimit = field(default_factory=lambda: RateLimit(600, 0.2))
     """Transparency log tiles of 256 entries: a burst of 600, then 5 a second."""
@@ -143,21 +143,21 @@ class PublicLimits:
 MAX_LOGIN_LENGTH = 200
 """No login is longer; the rate-limit key is truncated to this length."""
 
-_make_attempt_limit = partial(RateLimit, refusal=TooManyAttempts)
+_make_attempt_limit = partial(RateLimit, make_error=TooManyAttempts)
 
 
 @dataclass(frozen=True)
 class SignInLimits:
     """Rate limits for wrong passwords. See docs/security.md for the reasons."""
 
-    places: CapacityLimiter = field(default_factory=lambda: CapacityLimiter(2))
+    password_checks: CapacityLimiter = field(default_factory=lambda: CapacityLimiter(2))
     """Limits concurrent password checks (a CPU and 64 MB each) without blocking the shared thread pool."""
 
-    here: RateLimit = field(default_factory=lambda: _make_attempt_limit(8, 60.0))
+    per_account_and_device: RateLimit = field(default_factory=lambda: _make_attempt_limit(8, 60.0))
     """Per account and device or IP address: a burst of 8, then one a minute."""
-    place: RateLimit = field(default_factory=lambda: _make_attempt_limit(40, 15.0))
+    per_ip_address: RateLimit = field(default_factory=lambda: _make_attempt_limit(40, 15.0))
     """Per IP address, for all accounts; a whole office may share one."""
-    account: RateLimit = field(default_factory=lambda: _make_attempt_limit(40, 60.0))
+    per_account: RateLimit = field(default_factory=lambda: _make_attempt_limit(40, 60.0))
     """Per account, from unknown devices."""
 
     @asynccontextmanager
@@ -172,10 +172,12 @@ class SignInLimits:
         """
         login = login[:MAX_LOGIN_LENGTH]
         caller_key = f"{login} {device or get_rate_limit_key(ip_address)}"
-        async with self.here.get_attempt_lock(caller_key):
+        async with self.per_account_and_device.get_attempt_lock(caller_key):
             with ExitStack() as attempt_counters:
-                attempt_counters.enter_context(self.here.count_failed_attempt(caller_key, SignInRefused))
+                attempt_counters.enter_context(
+                    self.per_account_and_device.count_failed_attempt(caller_key, SignInRefused)
+                )
                 if not device:
-                    attempt_counters.enter_context(self.place.count_failed_attempt(ip_address, SignInRefused))
-                    attempt_counters.enter_context(self.account.count_failed_attempt(login, SignInRefused))
+                    attempt_counters.enter_context(self.per_ip_address.count_failed_attempt(ip_address, SignInRefused))
+                    attempt_counters.enter_context(self.per_account.count_failed_attempt(login, SignInRefused))
                 yield

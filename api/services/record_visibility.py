@@ -26,37 +26,39 @@ def select_units_to_search(
     If a unit is given or the user is a unit officer, return that unit or the user's units, plus the units merged
     into them, and True. Otherwise return every visible unit and False. Ended units are included.
     """
-    wanted_ids = [unit_id] if unit_id else actor.scopes(Role.UNIT_OFFICER, at)
-    visible_ids = [known_id for known_id in units.by_id if may_read_unit_data(visibility, known_id)]
-    if not wanted_ids:
+    requested_unit_ids = [unit_id] if unit_id else actor.scopes(Role.UNIT_OFFICER, at)
+    visible_ids = [any_unit_id for any_unit_id in units.by_id if may_read_unit_data(visibility, any_unit_id)]
+    if not requested_unit_ids:
         return visible_ids, False
 
     day = to_local_date(at)
     matching_ids = []
     for visible_id in visible_ids:
-        if visible_id in wanted_ids or units.resolve_active_unit_id(visible_id, day) in wanted_ids:
+        if visible_id in requested_unit_ids or units.resolve_active_unit_id(visible_id, day) in requested_unit_ids:
             matching_ids.append(visible_id)
     return matching_ids, True
 
 
-def log_sensitive_record_read(database: Database, file: SubjectFile, actor: Actor, at: datetime) -> None:
+def log_sensitive_record_read(database: Database, subject_file: SubjectFile, actor: Actor, at: datetime) -> None:
     """Log the read if the subject's record has a disciplinary measure and the reader is outside the subject's unit."""
-    if holder_ids := {fact.subject_id for fact in file.facts if fact.kind is FactKind.DISCIPLINE}:
-        for subject_id in sorted({file.subject.id, *holder_ids}):  # a linked record may hold the measure
-            database.user_data.log_discipline_read(subject_id, file.subject.unit_id, actor, at)
+    if disciplined_record_ids := {fact.subject_id for fact in subject_file.facts if fact.kind is FactKind.DISCIPLINE}:
+        for record_id in sorted(
+            {subject_file.subject.id, *disciplined_record_ids}
+        ):  # a linked record may hold the measure
+            database.user_data.log_discipline_read(record_id, subject_file.subject.unit_id, actor, at)
 
 
-def get_visible_subject_record(records: SubjectRecords, subject_id: str, visibility: Visibility) -> SubjectRecord:
+def get_visible_subject_record(records: SubjectRecords, record_id: str, visibility: Visibility) -> SubjectRecord:
     """Load a subject's record with only its confirmed or decided facts; raise Unknown if the user may not read it."""
-    check_visible(may_read_unit_data(visibility, records.subject(subject_id).unit_id), "subject", subject_id)
-    return redact_holds_in_subject_record(records.record(subject_id, None, visibility.record_unit_ids), visibility)
+    check_visible(may_read_unit_data(visibility, records.subject(record_id).unit_id), "subject", record_id)
+    return redact_holds_in_subject_record(records.record(record_id, None, visibility.record_unit_ids), visibility)
 
 
 def load_subject_record_and_log_read(
-    database: Database, subject_id: str, visibility: Visibility, actor: Actor, at: datetime
+    database: Database, record_id: str, visibility: Visibility, actor: Actor, at: datetime
 ) -> SubjectRecord:
     """Load a subject's record, logging the reader if a verdict could reveal a disciplinary measure."""
-    record = get_visible_subject_record(database.subject_records, subject_id, visibility)
+    record = get_visible_subject_record(database.subject_records, record_id, visibility)
     log_verdict_read(database, record, actor, at)
     return record
 
@@ -78,19 +80,19 @@ def read_nominee_record(
         Unknown: the reader may not read the records of the nominating unit.
         SubjectElsewhere: the nominee is on record with another unit.
     """
-    subject_id = nomination.honoured_id
+    record_id = nomination.honoured_id
     unit_id = nomination.record_unit_id
-    check_visible(may_read_unit_data(visibility, nomination.unit_id), "subject", subject_id)
+    check_visible(may_read_unit_data(visibility, nomination.unit_id), "subject", record_id)
 
-    empty_record = SubjectRecord(subject_id, nomination.subject_kind, nomination.honoured_name, unit_id)
+    empty_record = SubjectRecord(record_id, nomination.subject_kind, nomination.honoured_name, unit_id)
     if not may_read_unit_data(visibility, unit_id):
         return empty_record
     try:
-        record = records.record(subject_id, until, visibility.record_unit_ids)
+        record = records.record(record_id, until, visibility.record_unit_ids)
     except Unknown:
         return empty_record
     if record.unit_id != unit_id:
-        raise SubjectElsewhere(subject=subject_id)
+        raise SubjectElsewhere(subject=record_id)
     return redact_holds_in_subject_record(record, visibility)
 
 
@@ -101,13 +103,13 @@ def redact_holds_in_subject_record(record: SubjectRecord, visibility: Visibility
     return replace(record, holds=tuple(map(hide_complaint_as_hold_cause, record.holds)))
 
 
-def get_visible_subject_facts(records: SubjectRecords, subject_id: str, visibility: Visibility) -> SubjectFile:
+def get_visible_subject_facts(records: SubjectRecords, record_id: str, visibility: Visibility) -> SubjectFile:
     """Load all facts about a person or unit, confirmed or not; raise Unknown if the user may not read them."""
-    file = records.file(subject_id, visibility.record_unit_ids)
-    check_visible(may_read_unit_data(visibility, file.subject.unit_id), "subject", subject_id)
+    subject_file = records.file(record_id, visibility.record_unit_ids)
+    check_visible(may_read_unit_data(visibility, subject_file.subject.unit_id), "subject", record_id)
     if visibility.is_provincial_staff:
-        return file
-    return replace(file, facts=tuple(map(_redact_fact_if_hold, file.facts)))
+        return subject_file
+    return replace(subject_file, facts=tuple(map(_redact_fact_if_hold, subject_file.facts)))
 
 
 def _redact_fact_if_hold(fact: RecordedFact) -> RecordedFact:

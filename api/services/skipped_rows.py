@@ -15,11 +15,11 @@ class Translator(Protocol):
     def say(self, key: str, /, **facts: object) -> str: ...
 
 
-def describe_skipped_rows(ctx: Translator, passed: Sequence[SkippedRow]) -> Iterator[tuple[str, str]]:
+def describe_skipped_rows(ctx: Translator, skipped_rows: Sequence[SkippedRow]) -> Iterator[tuple[str, str]]:
     """Yield preview rows for the skipped spreadsheet rows, grouped by reason."""
-    for reason in dict.fromkeys(row.why for row in passed):
-        rows = (row for row in passed if row.why == reason)
-        row_texts = [f"{format_cell_place(ctx, row.place)} “{row.text[:MAX_ROW_CHARS_SHOWN]}”" for row in rows]
+    for reason in dict.fromkeys(row.why for row in skipped_rows):
+        rows = (row for row in skipped_rows if row.why == reason)
+        row_texts = [f"{format_cell_ref(ctx, row.place)} “{row.text[:MAX_ROW_CHARS_SHOWN]}”" for row in rows]
         label = ctx.say(f"passed_as.{reason}", count=len(row_texts))
         yield label, join_first_names_and_count_rest(ctx, row_texts, MAX_NAMES_SHOWN)
 
@@ -27,7 +27,7 @@ def describe_skipped_rows(ctx: Translator, passed: Sequence[SkippedRow]) -> Iter
 MAX_ROW_CHARS_SHOWN = 60
 
 
-def format_cell_place(ctx: Translator, place: str) -> str:
+def format_cell_ref(ctx: Translator, place: str) -> str:
     """Format a Word table's cell reference in the user's language; leave a worksheet's unchanged."""
     title, _, cell = place.rpartition("!")
     table = WORD_TABLE_TITLE.fullmatch(title)

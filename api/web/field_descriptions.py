@@ -29,11 +29,11 @@ SOURCE_CLASSES: dict[type, type] = {}
 @cache
 def load_description_tables() -> Mapping[str, Mapping[str, str]]:
     """Map the name of each class or schema to its fields' descriptions."""
-    tables: defaultdict[str, dict[str, str]] = defaultdict(dict)
-    for names, table in tomllib.loads((files("api.web") / "field_descriptions.toml").read_text("utf-8")).items():
-        for name in names.split():
-            tables[name] |= table
-    return dict(tables)
+    tables_by_class_name: defaultdict[str, dict[str, str]] = defaultdict(dict)
+    for class_names, table in tomllib.loads((files("api.web") / "field_descriptions.toml").read_text("utf-8")).items():
+        for name in class_names.split():
+            tables_by_class_name[name] |= table
+    return dict(tables_by_class_name)
 
 
 def describe_fields(document: Json, routes: Iterable[APIRoute]) -> None:
@@ -72,10 +72,10 @@ def _describe_schema(schema: Json, schema_class: type | None, tables: Mapping[st
 
 def _describe_form_fields(content: Json, schemas: Json) -> None:
     """Describe a multipart form's fields like those of the JSON body that it replaces, or else by the table ``form``."""
-    twin = content.get("application/json", {}).get("schema", {}).get("$ref", "").rpartition("/")[2]
-    twin_fields = schemas.get(twin, {}).get("properties", {})
+    json_schema_name = content.get("application/json", {}).get("schema", {}).get("$ref", "").rpartition("/")[2]
+    json_fields = schemas.get(json_schema_name, {}).get("properties", {})
     for name, field in content.get("multipart/form-data", {}).get("schema", {}).get("properties", {}).items():
-        if text := twin_fields.get(name, {}).get("description") or load_description_tables()["form"].get(name):
+        if text := json_fields.get(name, {}).get("description") or load_description_tables()["form"].get(name):
             field["description"] = text
 
 

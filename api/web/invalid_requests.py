@@ -10,7 +10,7 @@ from fastapi.exceptions import RequestValidationError
 from pydantic import BaseModel
 
 from api.web.files import MISSING_FIELD_MESSAGE
-from api.web.middleware.body_limit import MOST_FIELDS
+from api.web.middleware.body_limit import MAX_FORM_FIELDS
 from suyton.wording import Language, Wording
 
 MAX_NAMED_FIELDS = 20
@@ -66,17 +66,17 @@ def build_validation_error(message: str, *location: str) -> RequestValidationErr
 
 async def reject_oversized_json_collections(request: Request) -> None:
     """Refuse JSON with an overlong array or object, because validation would describe each of its invalid items."""
-    if len(await request.body()) <= MOST_FIELDS:
+    if len(await request.body()) <= MAX_FORM_FIELDS:
         return
     with suppress(ValueError, RecursionError):  # FastAPI refuses what is not JSON
         for location in _find_oversized_json_collections(await request.json(), ("body",)):
-            raise build_validation_error(f"has more than {MOST_FIELDS} items", *location)
+            raise build_validation_error(f"has more than {MAX_FORM_FIELDS} items", *location)
 
 
 def _find_oversized_json_collections(value: Any, location: tuple[str, ...]) -> Iterator[tuple[str, ...]]:
     if not isinstance(value, list | dict):
         return
-    if len(value) > MOST_FIELDS:
+    if len(value) > MAX_FORM_FIELDS:
         yield location
     for name, child in value.items() if isinstance(value, dict) else enumerate(value):
         yield from _find_oversized_json_collections(child, (*location, str(name)))
@@ -95,15 +95,19 @@ def collect_field_errors(error: RequestValidationError) -> Facts:
     return messages_by_location
 
 
-def list_invalid_fields(facts: Facts) -> list[str]:
+def list_invalid_fields(messages_by_location: Facts) -> list[str]:
     """List the top-level names of the invalid fields and parameters: ``body.dossier.0`` gives ``dossier``."""
-    places = (place.split(".") for place, message in facts.items() if not message.startswith(UNPARSED_BODY_MESSAGES))
-    return list(dict.fromkeys(parts[1] for parts in places if parts[1:]))
+    location_paths = (
+        location.split(".")
+        for location, message in messages_by_location.items()
+        if not message.startswith(UNPARSED_BODY_MESSAGES)
+    )
+    return list(dict.fromkeys(parts[1] for parts in location_paths if parts[1:]))
 
 
-def pick_validation_message(wording: Wording, language: Language, facts: Facts) -> tuple[str, Facts]:
+def pick_validation_message(wording: Wording, language: Language, messages_by_location: Facts) -> tuple[str, Facts]:
     """Return the key of the sentence for these invalid fields, and its values."""
-    messages_by_field = {place.partition(".")[2]: message for place, message in facts.items()}
+    messages_by_field = {location.partition(".")[2]: message for location, message in messages_by_location.items()}
     messages = messages_by_field.values()
     body_message = messages_by_field.get("", "")
 
@@ -130,7 +134,7 @@ def pick_validation_message(wording: Wording, language: Language, facts: Facts) 
             return _KEYS_BY_MESSAGE[message], {"fields": ", ".join(names)}
         descriptions.append(f"{', '.join(names)} ({_translate_reason(wording, language, message)})")
 
-    key = "request.many_invalid" if len(facts) == MAX_NAMED_FIELDS else "problem.request_invalid"
+    key = "request.many_invalid" if len(messages_by_location) == MAX_NAMED_FIELDS else "problem.request_invalid"
     return key, {"fields": "; ".join(descriptions)}
 
 
@@ -148,18 +152,21 @@ def get_body_type(request: Request) -> Any:
     return field and field.field_info.annotation
 
 
-def list_valid_fields_if_unknown_sent(request: Request, facts: Facts) -> list[str]:
+def list_valid_fields_if_unknown_sent(request: Request, messages_by_location: Facts) -> list[str]:
     """List the fields that the request body accepts if the caller sent an unknown field; otherwise none."""
-    has_unknown = any(place.count(".") == 1 and message == UNKNOWN_FIELD_MESSAGE for place, message in facts.items())
+    has_unknown = any(
+        location.count(".") == 1 and message == UNKNOWN_FIELD_MESSAGE
+        for location, message in messages_by_location.items()
+    )
     return [*getattr(get_body_type(request), "model_fields", ())] if has_unknown else []
 
 
 def select_own_fields(request: Request, names: Collection[str]) -> list[str]:
     """Keep only the field names that this request's operation has, since many operations share one error class."""
-    if not (names and (body := get_body_type(request))):
+    if not (names and (body_type := get_body_type(request))):
         return [*names]
-    own_names = {*request.path_params, *_list_field_names(body)}
-    return [name for name in names if name in own_names]
+    operation_field_names = {*request.path_params, *_list_field_names(body_type)}
+    return [name for name in names if name in operation_field_names]
 
 
 def _list_field_names(hint: Any) -> Iterator[str]:

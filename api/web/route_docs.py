@@ -38,22 +38,22 @@ WORKFLOW_ACT_ERRORS = (
 UPLOAD_ERRORS = (faults.RequestRefused, faults.RequestTooLarge, faults.RequestTooSlow, faults.CharsetRefused)
 
 
-def describe(example: Any, *raised: Error, status: int = 200) -> ResponseDocs:
+def describe(example: Any, *error_classes: Error, status: int = 200) -> ResponseDocs:
     """Build a route's OpenAPI ``responses`` from an example result and the errors that the route can return."""
     content = {"application/json": {"example": to_jsonable_python(example)}}
-    return {status: {"content": content}, **describe_errors(*raised)}
+    return {status: {"content": content}, **describe_errors(*error_classes)}
 
 
-def describe_list(item: Any, *raised: Error) -> ResponseDocs:
-    return describe({"items": [item], "next_cursor": ""}, *raised)
+def describe_list(item: Any, *error_classes: Error) -> ResponseDocs:
+    return describe({"items": [item], "next_cursor": ""}, *error_classes)
 
 
-def describe_errors(*raised: Error) -> ResponseDocs:
+def describe_errors(*error_classes: Error) -> ResponseDocs:
     """Describe one response for each status, with the codes that its problem document can have."""
-    codes: defaultdict[int, list[str]] = defaultdict(list)
-    for code in sorted({error.code for error in raised}):
-        codes[STATUSES[code]].append(code)
-    return {status: {"x-codes": of_status} for status, of_status in codes.items()}
+    codes_by_status: defaultdict[int, list[str]] = defaultdict(list)
+    for code in sorted({error.code for error in error_classes}):
+        codes_by_status[STATUSES[code]].append(code)
+    return {status: {"x-codes": status_codes} for status, status_codes in codes_by_status.items()}
 
 
 def get_example(route: APIRoute) -> Any:

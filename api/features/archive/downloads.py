@@ -116,7 +116,7 @@ def _pack_case_zip(
             (log_entry.place, _format_entry_author(container, log_entry.sealed), log_entry.sealed.entry)
             for log_entry in log_entries
         ],
-        container.paper_sources.office_of(case.province_id),
+        container.paper_sources.issuing_offices(case.province_id),
         container.paper_sources.get_vietnamese_label,
     )
     at = log_entries[-1].sealed.entry.at

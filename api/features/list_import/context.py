@@ -60,5 +60,5 @@ class ImportContext(Localized):
     def get_staff_user_province_id(self) -> str:
         """Return the province in whose central offices the user works, or raise Unknown."""
         return get_staff_province_id(
-            self.database.case_queries, self.actor, self.now, known=self.name_lookup.provinces_by_id.values()
+            self.database.case_queries, self.actor, self.now, loaded_provinces=self.name_lookup.provinces_by_id.values()
         )

@@ -9,7 +9,7 @@ from typing import Any
 
 from api.features.list_import.context import ImportContext
 from api.services.derived_ids import derive_bulk_act_id
-from api.services.skipped_rows import MAX_NAMES_SHOWN, Translator, format_cell_place, join_first_names_and_count_rest
+from api.services.skipped_rows import MAX_NAMES_SHOWN, Translator, format_cell_ref, join_first_names_and_count_rest
 from api.services.text_limits import MAX_LINE_LENGTH, MAX_TEXT_LENGTH, UNPRINTABLE
 from api.services.texts.finding_text import format_refusal_facts
 from suyton.adapters.spreadsheets.score_sheet_reading import CellError
@@ -259,7 +259,7 @@ def format_grouped_cell_errors(ctx: Translator, faults: Iterable[CellError]) -> 
     places_by_message: dict[str, list[str]] = {}
     for fault in faults:
         places_by_message.setdefault(ctx.say(fault.sentence, **fault.facts), []).append(
-            format_cell_place(ctx, fault.place)
+            format_cell_ref(ctx, fault.place)
         )
     cells_by_message = {
         message: join_first_names_and_count_rest(ctx, list(dict.fromkeys(cells)), MAX_CELLS_SHOWN)

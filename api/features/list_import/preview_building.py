@@ -22,7 +22,7 @@ from api.features.list_import.list_preview import (
     TitlePreview,
 )
 from api.features.list_import.service import RowResult, SpreadsheetFindings
-from api.services.skipped_rows import Translator, format_cell_place
+from api.services.skipped_rows import Translator, format_cell_ref
 from suyton.adapters.spreadsheets.cells import WORD_TABLE_TITLE
 from suyton.adapters.spreadsheets.headings import is_row_number_heading
 from suyton.adapters.spreadsheets.remarks import to_question_text
@@ -336,7 +336,7 @@ class _Rows:
             for error in dict.fromkeys(self._errors_by_cell[place]):
                 needs_heading = place in field_ids_by_place and "“" not in error
                 heading = self._columns[field_ids_by_place[place]].heading if needs_heading else ""
-                messages.append(f"{heading} {format_cell_place(self._ctx, place)}: {error}".strip())
+                messages.append(f"{heading} {format_cell_ref(self._ctx, place)}: {error}".strip())
         return messages
 
     def _map_fields_to_display_values(self, entry: SpreadsheetEntry, result: RowResult) -> dict[str, str]:

@@ -107,7 +107,7 @@ def download_yearly_table_xlsx(code: str, ctx: SignedIn) -> Response:
 def download_yearly_table_pdf(code: str, ctx: SignedIn) -> Response:
     filled_table = _compute_yearly_table(ctx, code)
     sources = ctx.container.paper_sources
-    office = sources.office_of(filled_table.province.id)
+    office = sources.issuing_offices(filled_table.province.id)
     content = build_yearly_table_paper(filled_table.table, filled_table.there, filled_table.year, office, ctx.today)
     counted_at = start_of_day(ctx.today)
     return build_paper_or_page_response(

@@ -32,7 +32,9 @@ def list_certificates(ctx: SignedIn) -> Response:
     bindings = ctx.container.database.certificates.all_bound(province_id)
     holders = list_signers_and_seal_holder(ctx, province_id)
     health = ctx.container.health
-    fetches_revocations = ctx.container.paper_sources.office_of.get_document_settings(province_id).fetches_revocations
+    fetches_revocations = ctx.container.paper_sources.issuing_offices.get_document_settings(
+        province_id
+    ).fetches_revocations
 
     return ctx.render_page(
         "province/certificates.html",

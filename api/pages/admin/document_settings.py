@@ -95,7 +95,7 @@ class PaperSettingsTab(StrEnum):
 
 @router.get("/{province_id}/office")
 def show_letterhead_settings(province_id: str, ctx: SignedIn) -> Response:
-    offices = ctx.container.paper_sources.office_of
+    offices = ctx.container.paper_sources.issuing_offices
     defaults = offices.get_default_office(province_id)
     return render_province_tab(
         ctx,
@@ -119,7 +119,7 @@ def show_letterhead_settings(province_id: str, ctx: SignedIn) -> Response:
 @router.get("/{province_id}/templates")
 def list_paper_templates(province_id: str, ctx: SignedIn) -> Response:
     sources = ctx.container.paper_sources
-    own_templates = sources.office_of.get_document_settings(province_id).templates
+    own_templates = sources.issuing_offices.get_document_settings(province_id).templates
     acts = list_allowed_province_acts(ctx, province_id)
     draft_options = ctx.build_select_options("draft", DraftPaper)
     options_by_request: FormOptionsByRequest = {
@@ -149,12 +149,12 @@ def list_paper_templates(province_id: str, ctx: SignedIn) -> Response:
 
 @router.get("/{province_id}/numbers")
 def list_number_series(province_id: str, ctx: SignedIn) -> Response:
-    symbols = ctx.container.paper_sources.office_of(province_id).number_series_symbols
+    symbols = ctx.container.paper_sources.issuing_offices(province_id).number_series_symbols
     next_numbers = ctx.container.database.province_settings.peek_next_numbers(
         province_id, ctx.paper_numbering_year, symbols
     )
     may_set_numbers = ContinueNumbers.act in list_allowed_province_acts(ctx, province_id)
-    is_shared = ctx.container.paper_sources.office_of.get_document_settings(province_id).is_register_shared
+    is_shared = ctx.container.paper_sources.issuing_offices.get_document_settings(province_id).is_register_shared
     automatic_symbols = [GOLDEN_BOOK_SERIES] if is_shared else symbols
     options_by_request: FormOptionsByRequest = {
         ContinueNumbers: FormOptions({"symbol": [(symbol, symbol) for symbol in automatic_symbols]}),
@@ -176,7 +176,7 @@ def list_number_series(province_id: str, ctx: SignedIn) -> Response:
 @router.get("/{province_id}/signing")
 def show_signing_mode(province_id: str, ctx: SignedIn) -> Response:
     check_province_staff(ctx, province_id)
-    settings = ctx.container.paper_sources.office_of.get_document_settings(province_id)
+    settings = ctx.container.paper_sources.issuing_offices.get_document_settings(province_id)
     body_ids = settings.reviewer_body_ids
     offices = ctx.name_lookup.list_assignable_roles(province_id)
     offered_ids = [office.scope_id for office in offices if office.role is Role.DRAFT_REVIEWER]
@@ -303,14 +303,14 @@ def _describe_legal_basis(ctx: PageContext, basis: LegalBasis) -> str:
 
 
 def _get_current_letterhead(ctx: PageContext, province_id: str) -> OwnOffice:
-    offices = ctx.container.paper_sources.office_of
+    offices = ctx.container.paper_sources.issuing_offices
     overrides = offices.get_document_settings(province_id).office
     return replace(offices(province_id).overridable_details, left_out=overrides.left_out, bases=overrides.bases)
 
 
 def _read_letterhead_form(ctx: PageContext, province_id: str, form: Form) -> EnterOffice:
     """Parse the letterhead form, keeping only values that override the defaults; raise FormErrors if invalid."""
-    offices = ctx.container.paper_sources.office_of
+    offices = ctx.container.paper_sources.issuing_offices
     request = parse_act_request(form, EnterOffice, ctx.actor).with_input_hash()
     overrides = request.extract_overrides(
         offices.get_default_office(province_id).overridable_details,
@@ -334,7 +334,7 @@ def _review_letterhead_changes(ctx: PageContext, province_id: str, request: Ente
     check_province_staff(ctx, province_id)
     render_letterhead_samples(sources, province_id, request, ctx.now)
 
-    new_office = sources.office_of.get_default_office(province_id).apply_province_overrides(request)
+    new_office = sources.issuing_offices.get_default_office(province_id).apply_province_overrides(request)
     new_letterhead = replace(new_office.overridable_details, left_out=request.left_out, bases=request.bases)
     current_letterhead = _get_current_letterhead(ctx, province_id)
     changed_fields = new_letterhead.find_changed_fields(current_letterhead)

@@ -42,7 +42,7 @@ _ACTS = (FetchRevocations, UsePicture, DropFile)
 def list_certificate_authorities(province_id: str, ctx: SignedIn) -> Response:
     check_province_staff(ctx, province_id)
     acts = list_allowed_province_acts(ctx, province_id)
-    settings = ctx.container.paper_sources.office_of.get_document_settings(province_id)
+    settings = ctx.container.paper_sources.issuing_offices.get_document_settings(province_id)
     holders = list_signers_and_seal_holder(ctx, province_id)
 
     holder_names_by_path = {signature_picture_path(holder_id): name for holder_id, name in holders.items()}
@@ -101,7 +101,7 @@ async def submit_ca_or_signature_image_act(province_id: str, name: str, ctx: Sig
 @router.get("/{province_id}/print")
 def show_print_offsets(province_id: str, ctx: SignedIn) -> Response:
     check_province_staff(ctx, province_id)
-    office = ctx.container.paper_sources.office_of(province_id)
+    office = ctx.container.paper_sources.issuing_offices(province_id)
     awards_by_id = {award.id: award for award in ctx.container.rulebooks.in_force(province_id).packs()[-1].awards}
     # Flags are ordered and not printed, so they need no print offset.
     award_options = [

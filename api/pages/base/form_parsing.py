@@ -18,7 +18,7 @@ from starlette.requests import Request
 from api.schemas.fields import check_date_in_range, check_datetime_in_range, check_document_reference
 from api.services.text_limits import MAX_TEXT_LENGTH, UNPRINTABLE
 from api.web.auth.identity import get_request_language
-from api.web.middleware.body_limit import MAX_ANONYMOUS_FIELDS, MOST_FIELDS, is_upload_route
+from api.web.middleware.body_limit import MAX_ANONYMOUS_FIELDS, MAX_FORM_FIELDS, is_upload_route
 from api.web.openapi import KEY_LENGTH
 from suyton.adapters.persistence.accounts.form_drafts import DraftEdit, DraftRevision
 from suyton.domain.audit import hash_user_input
@@ -310,7 +310,7 @@ class Form:
 async def read_posted_form(request: Request) -> Form:
     """Parse the form, with files only on `accepts_uploads` routes; raise `BodyRefused` or `HTTPException` 400."""
     max_files = MAX_FILES if is_upload_route(request.scope) else 0
-    max_fields = MOST_FIELDS if hasattr(request.state, "actor") else MAX_ANONYMOUS_FIELDS
+    max_fields = MAX_FORM_FIELDS if hasattr(request.state, "actor") else MAX_ANONYMOUS_FIELDS
     form_data = await request.form(max_files=max_files, max_fields=max_fields)
     return Form(form_data, language=get_request_language(request))
 

@@ -24,7 +24,7 @@ def can_test_signing_certificate(ctx: PageContext) -> bool:
     if not list_own_signing_certificates(ctx.container.database.certificates, ctx.actor, ctx.now):
         return False
     return (
-        ctx.container.paper_sources.office_of.get_document_settings(ctx.province_id).signing.mode
+        ctx.container.paper_sources.issuing_offices.get_document_settings(ctx.province_id).signing.mode
         is not SigningMode.PAPER
     )
 
@@ -39,7 +39,7 @@ def show_own_signing_certificates(ctx: PasskeyConfirmed) -> Response:
 def download_signing_test_pdf(fingerprint: str, ctx: PasskeyConfirmed) -> Response:
     certificate = _get_own_signing_certificate(ctx, fingerprint)
     return build_file_response(
-        ctx.container.paper_sources.papers.render_signing_test_page(certificate), PDF, "trang-thu-ky.pdf"
+        ctx.container.paper_sources.decision_renderer.render_signing_test_page(certificate), PDF, "trang-thu-ky.pdf"
     )
 
 

@@ -23,7 +23,7 @@ from api.pages.rounds.roles import (
 from api.pages.rounds.score_grid import POINTS, REASON, ScoreCell, build_score_grid
 from api.services.texts.finding_text import format_cell_errors
 from api.web import files as web_files
-from api.web.middleware.body_limit import MOST_FIELDS, accepts_uploads
+from api.web.middleware.body_limit import MAX_FORM_FIELDS, accepts_uploads
 from api.web.routing import SnapshotRoute
 from suyton.adapters.spreadsheets import score_sheet_reading
 from suyton.domain import errors
@@ -219,7 +219,7 @@ def _build_criterion_form_error(ctx: PageContext, error: errors.DomainError) -> 
 
 @router.post("/sheets/{unit_id}/sum")
 async def preview_sheet_total(round_id: str, unit_id: str, ctx: SignedIn) -> Response:
-    async with ctx.request.form(max_fields=MOST_FIELDS) as fields:
+    async with ctx.request.form(max_fields=MAX_FORM_FIELDS) as fields:
         return await run_in_threadpool(_build_sheet_total_response, ctx, round_id, unit_id, Form(fields))
 
 

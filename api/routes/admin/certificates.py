@@ -31,14 +31,14 @@ from suyton.domain.decision.certificates import BoundCertificate, Unbind
 certificates_router = APIRouter(prefix="/certificates", tags=["certificates"], route_class=JsonRoute)
 
 _CERTIFICATE = f"certificate:{examples.CERTIFICATE.certificate.fingerprint}"
-_SHOWN = vars(examples.CERTIFICATE) | {"problem": None}
+_CERTIFICATE_EXAMPLE = vars(examples.CERTIFICATE) | {"problem": None}
 _certificate_receipt = partial(examples.example_receipt, _CERTIFICATE)
 
 
 def _find_certificate_problem(
-    request: Request, container: Container, bound: BoundCertificate
+    request: Request, container: Container, binding: BoundCertificate
 ) -> CertificateProblem | None:
-    problem = container.health.find_certificate_problem(bound.certificate) if bound.unbound_at is None else None
+    problem = container.health.find_certificate_problem(binding.certificate) if binding.unbound_at is None else None
     if problem is None:
         return None
     detail = container.wording.format_message(get_request_language(request), f"error.{problem.code}", **problem.facts)
@@ -54,7 +54,7 @@ def _list_certificates(request: Request, caller: SignedIn, container: AppContain
     return certificates
 
 
-@certificates_router.get("", summary="Who signs with which certificate", responses=describe_list(_SHOWN))
+@certificates_router.get("", summary="Who signs with which certificate", responses=describe_list(_CERTIFICATE_EXAMPLE))
 def list_signing_certificates(
     request: Request, caller: SignedIn, container: AppContainer, page: OptionalPage
 ) -> Listed[CertificateShown]:
@@ -92,8 +92,8 @@ async def link_signing_certificate(
     it is linked, and `problem` says what is missing.
     """
     bind_certificate = container.acts.certificates.bind_certificate
-    content = body.certificate.encode()
-    receipt = await bind_certificate(caller.actor, key, body.holder, content, "PEM")
+    pem = body.certificate.encode()
+    receipt = await bind_certificate(caller.actor, key, body.holder, pem, "PEM")
     response.headers["Location"] = "/api/v1/certificates"
 
     bindings = await run_in_threadpool(_list_certificates, request, caller, container)
@@ -112,14 +112,16 @@ add_act_routes(certificates_router, [Unbind])
     responses=describe_errors(errors.Unknown),
 )
 def download_signing_test_page(
-    fingerprint: str, caller: SignedIn, database: DatabaseDep, papers: PaperSourcesDep
+    fingerprint: str, caller: SignedIn, database: DatabaseDep, paper_sources: PaperSourcesDep
 ) -> Response:
     """Download the test page, as the certificate's holder or, for the seal, the records clerk.
 
     It has a decision's signature and seal fields, but no legal effect.
     """
     certificate = get_own_signing_certificate(database.certificates, caller.actor, fingerprint, caller.at)
-    return build_file_response(papers.papers.render_signing_test_page(certificate), PDF, "trang-thu-ky.pdf")
+    return build_file_response(
+        paper_sources.decision_renderer.render_signing_test_page(certificate), PDF, "trang-thu-ky.pdf"
+    )
 
 
 @certificates_router.post(
@@ -182,10 +184,10 @@ _FETCHING = {
 def get_revocation_fetch_status(caller: SignedIn, database: DatabaseDep) -> RevocationFetching:
     """List each source URL with its last attempt and last success. For administrators."""
     province_ids = caller.actor.scopes(Role.ADMINISTRATOR, caller.at)
-    store = database.revocations
+    revocations = database.revocations
     check_visible(bool(province_ids), "certificate", "")
-    is_fetching = any(province_id in province_ids for province_id in store.list_fetching_provinces())
-    return RevocationFetching(is_fetching, store.list_sources())
+    is_fetching = any(province_id in province_ids for province_id in revocations.list_fetching_provinces())
+    return RevocationFetching(is_fetching, revocations.list_sources())
 
 
 @certificates_router.get(
@@ -229,8 +231,8 @@ async def upload_authority_or_crl(
 
     A revocation list replaces the one with the same issuer, key, scope and kind (base or delta).
     """
-    async with request.form() as fields:
-        file = require_form_file(fields)
+    async with request.form() as form:
+        file = require_form_file(form)
         content = await file.read()
     receipt = await acts.certificates.add_trusted_authority_or_crl(caller.actor, key, content, file.filename or "")
     response.headers["Location"] = "/api/v1/certificates/authorities"

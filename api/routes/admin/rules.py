@@ -41,7 +41,8 @@ def compare_rule_packs(
 @router.get("/{edition}", summary="A rule pack", responses=describe_errors(errors.Unknown))
 def get_rule_pack(edition: str, province_id: CallerProvince, rulebooks: RulebooksDep) -> Edition:
     """Get a pack with all its provisions. `code` names a message, and `facts` are its values."""
-    return rulebooks.read(province_id, edition)[0]
+    stored_edition, _rulebook = rulebooks.read(province_id, edition)
+    return stored_edition
 
 
 @router.get(

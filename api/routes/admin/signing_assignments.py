@@ -33,7 +33,7 @@ def list_signing_assignments(
     return paginate_list(assignments, page)
 
 
-add_case_creation_route(assignments_router, Assign, service=lambda acts: acts.assignments.assign, location="")
+add_case_creation_route(assignments_router, Assign, select_service=lambda acts: acts.assignments.assign, location="")
 add_act_routes(assignments_router, [RevokeAssignment])
 
 

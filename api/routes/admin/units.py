@@ -4,7 +4,7 @@ from fastapi import APIRouter
 
 from api.routes.act_endpoints import add_act_routes, add_case_creation_route
 from api.routes.paging import OptionalPage, paginate_list
-from api.routes.query_params import AsOf, RecordsAsOf
+from api.routes.query_params import AsOf, CaseQueriesAsOf
 from api.schemas import examples
 from api.schemas.responses import Listed
 from api.schemas.units import UnitNow, UnitShown
@@ -20,10 +20,10 @@ blocs_router = APIRouter(prefix="/blocs", tags=["units"], route_class=JsonRoute)
 
 
 @router.get("", summary="The units", responses=describe_list(examples.CURRENT_UNIT))
-def list_units(caller: SignedIn, records: RecordsAsOf, on: AsOf, page: OptionalPage) -> Listed[UnitNow]:
+def list_units(caller: SignedIn, queries: CaseQueriesAsOf, as_of: AsOf, page: OptionalPage) -> Listed[UnitNow]:
     """List all units under their names today or on `on`. Ended units are marked inactive."""
-    histories = records.get_unit_histories()
-    day = on or caller.today_in_vietnam
+    histories = queries.get_unit_histories()
+    day = as_of or caller.today_in_vietnam
     return paginate_list([UnitNow.from_unit_histories(histories, unit_id, day) for unit_id in histories.by_id], page)
 
 
@@ -33,7 +33,7 @@ def get_unit(unit_id: str, caller: SignedIn, queries: CaseQueriesDep) -> UnitSho
     return UnitShown.from_unit_histories(queries.get_unit_histories(), unit_id, caller.today_in_vietnam)
 
 
-add_case_creation_route(router, FoundUnit, service=lambda acts: acts.units.create_unit)
+add_case_creation_route(router, FoundUnit, select_service=lambda acts: acts.units.create_unit)
 add_act_routes(router, REQUESTS)
-add_case_creation_route(blocs_router, FoundBloc, service=lambda acts: acts.units.found_bloc)
+add_case_creation_route(blocs_router, FoundBloc, select_service=lambda acts: acts.units.found_bloc)
 add_act_routes(blocs_router, [RotateBloc])

@@ -20,11 +20,13 @@ class BallotActs:
     losses: LossDetector
 
     async def cast_vote(
-        self, actor: Actor, key: str, ballot_id: str, choices: Choices, rest: Choice | None = None
+        self, actor: Actor, key: str, ballot_id: str, choices: Choices, default_choice: Choice | None = None
     ) -> BallotReceipt:
         """Store a vote, and after the last one wait for the count; raise as `BallotBox.cast` does."""
         _, act_id, now = get_actor_key_and_time(actor, key)
-        receipt = await run_in_threadpool(self.database.ballot_box.cast, ballot_id, actor, choices, act_id, now, rest)
+        receipt = await run_in_threadpool(
+            self.database.ballot_box.cast, ballot_id, actor, choices, act_id, now, default_choice
+        )
         self.losses.remember_vote(receipt)
         self.wake_turnout_relay()
         await wait_for_effects(partial(self.database.progress.count_pending_effects_of_votes, ballot_id))

@@ -14,6 +14,7 @@ DoAct = Callable[[str, str, Any], Awaitable[Receipt]]
 
 
 def get_actor_key_and_time(actor: Actor, key: str) -> tuple[Actor, str, datetime]:
+    """Return the actor, the act's id in the audit log, and the current time."""
     return actor, build_update_id(actor.account_id, key), datetime.now(UTC)
 
 
@@ -27,8 +28,8 @@ def find_managed_province(database: Database, actor: Actor, at: datetime) -> tup
 
     Both are empty if the actor manages no province; the domain then refuses the act.
     """
-    scopes = {*actor.scopes(Role.STANDING_OFFICER, at), *actor.scopes(Role.ADMINISTRATOR, at)}
+    scope_ids = {*actor.scopes(Role.STANDING_OFFICER, at), *actor.scopes(Role.ADMINISTRATOR, at)}
     for province in database.case_queries.list_provinces():
-        if scopes & {province.id, province.standing_body_id} and not province.merged_into:
+        if scope_ids & {province.id, province.standing_body_id} and not province.merged_into:
             return province.id, province.standing_body_id
     return "", ""

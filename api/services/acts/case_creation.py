@@ -139,8 +139,11 @@ class CaseOpener:
     def _complete_unless_proposed(
         self, request: Propose, candidature: Candidature, key: str, omitted_fields: Collection[str]
     ) -> Candidature | Receipt:
-        """Complete a candidature, or return the receipt of a retried proposal that would now get another id."""
-        act_id = SentAct("", request, key).id
+        """Complete a candidature, or return the receipt of a retried proposal that would now get another id.
+
+        A retry is recognised by its act's id and by ``request.asked``, the hash of its input.
+        """
+        act_id = SentAct(case_id="", request=request, key=key).id
         find_receipt = partial(self._queries.find_receipt_on_any_case, request.actor.account_id, act_id, request.asked)
         has_unit_and_year = candidature.unit_id and (candidature.round_id or candidature.year)
         if omitted_fields and not has_unit_and_year and (receipt := find_receipt()):
@@ -153,10 +156,14 @@ class CaseOpener:
                 return receipt
         return full_candidature
 
-    def _ask_if_namesake(self, actor: Actor, typed: Candidature, omitted: Collection[str]) -> None:
+    def _ask_if_namesake(
+        self, actor: Actor, submitted_candidature: Candidature, omitted_fields: Collection[str]
+    ) -> None:
         """Raise if the nominee may have been taken for a namesake, only for lack of details on that record."""
-        if omitted:
-            fill_proposal_defaults(self._database, self._rulebooks, actor, typed, omitted, doubt_new_details=True)
+        if omitted_fields:
+            fill_proposal_defaults(
+                self._database, self._rulebooks, actor, submitted_candidature, omitted_fields, doubt_new_details=True
+            )
 
     def _declare_facts(
         self,
@@ -166,12 +173,12 @@ class CaseOpener:
         facts: Sequence[Fact],
         evidence: DocumentReference | None,
     ) -> None:
-        subject_id = self._queries.get_nomination(nomination_id).honoured_id
+        record_id = self._queries.get_nomination(nomination_id).honoured_id
         declare = self._database.subject_records.declare
         for fact in facts:
             # An idempotency key counts per case, but the ids of facts are global.
             act_id = derive_part_act_id(actor, key, hash_user_input(nomination_id, fact))
-            declare(subject_id, derive_fact_id(act_id), fact, evidence, actor, act_id, datetime.now(UTC))
+            declare(record_id, derive_fact_id(act_id), fact, evidence, actor, act_id, datetime.now(UTC))
 
     def _complete_candidature(
         self, actor: Actor, candidature: Candidature, omitted_fields: Collection[str]
@@ -191,15 +198,17 @@ class CaseOpener:
     def _build_case_with_dossier(
         self, request: Propose, candidature: Candidature, facts: Sequence[Fact]
     ) -> NominationCase:
-        case = self.nomination_builder.build_case(request, candidature)
-        rule = case.rulebook.award(candidature.award_id)
-        check_dossier_complete(rule, request.dossier, candidature.kind, candidature.ground_id)
+        workflow_input = self.nomination_builder.build_case(request, candidature)
+        award_rule = workflow_input.rulebook.award(candidature.award_id)
+        check_dossier_complete(award_rule, request.dossier, candidature.kind, candidature.ground_id)
         self._file_access.check_may_attach(request.actor, request.dossier)
-        check_declared_facts(self._database, request.actor, candidature, facts, case.nomination.stage_since)
-        if rule.allowances or candidature.kind is CommendationKind.MOVEMENT:
-            act = request.to_act("", case.nomination.stage_since)
-            self._database.allowances.check_proposal(request.validate_and_apply(case.nomination, act, case.rulebook))
-        return case
+        check_declared_facts(self._database, request.actor, candidature, facts, workflow_input.nomination.stage_since)
+        if award_rule.allowances or candidature.kind is CommendationKind.MOVEMENT:
+            act = request.to_act("", workflow_input.nomination.stage_since)
+            self._database.allowances.check_proposal(
+                request.validate_and_apply(workflow_input.nomination, act, workflow_input.rulebook)
+            )
+        return workflow_input
 
     def preview_nomination(
         self, actor: Actor, candidature: Candidature, summary: str, *, omitted_fields: Collection[str] = ()
@@ -219,7 +228,7 @@ class CaseOpener:
         if isinstance(opening, YearWithScores | YearWithPlan):
             case_id = build_round_id(opening.bloc_id, opening.year)
         else:
-            case_id = derive_id_from_key(act_id, "s" if isinstance(opening, Convening) else "d")
+            case_id = derive_id_from_key(act_id, prefix="s" if isinstance(opening, Convening) else "d")
 
         sent_act = SentAct(case_id, opening.to_first_request(actor), key)
         if isinstance(opening, Convening | Granting | Correction | Cancellation):
@@ -250,6 +259,6 @@ class CaseOpener:
         try:
             with self._database.read_snapshot():
                 return build_case()
-        except errors.DomainError as refusal:
+        except errors.DomainError as error:
             # A concurrent retry of this act may have caused the refusal.
-            return self._sender.find_receipt(sent_act) or refusal
+            return self._sender.find_receipt(sent_act) or error

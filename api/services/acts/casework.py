@@ -17,15 +17,16 @@ class CaseworkActs:
     database: Database
 
     def set_officer(self, nomination_id: str, key: str, request: OnCasework) -> Receipt:
+        """Give the dossier to an officer, by default the actor. A release is recorded with an empty officer id."""
         actor = request.actor
-        instead_of = request.instead_of or ""
+        replaced_officer_id = request.instead_of or ""
         officer_id = (request.officer_id or actor.account_id) if isinstance(request, AssignOfficer) else ""
         _, act_id, now = get_actor_key_and_time(actor, key)
         queries = self.database.case_queries
         case = get_visible_nomination(queries, compute_visibility(queries, actor, now), nomination_id)
-        act = Act(act_id, actor, now, asked=hash_user_input(officer_id, instead_of))
+        act = Act(act_id, actor, now, asked=hash_user_input(officer_id, replaced_officer_id))
         officer = self._load_officer(officer_id) if officer_id else None
-        return self.database.casework.set_officer(case, officer, instead_of, act)
+        return self.database.casework.set_officer(case, officer, replaced_officer_id, act)
 
     def _load_officer(self, account_id: str) -> Actor:
         """Load an account. An unknown account gets the same refusal as one without the role, to hide which exist."""

@@ -36,16 +36,16 @@ class CertificateActs:
     trust: TrustFolder
     dispatch_act: DoAct
 
-    async def bind_certificate(self, actor: Actor, key: str, holder: str, content: bytes, file_name: str) -> Receipt:
+    async def bind_certificate(self, actor: Actor, key: str, holder_id: str, content: bytes, file_name: str) -> Receipt:
         """Bind a signing certificate to a person or to the office's seal."""
         _, act_id, now = get_actor_key_and_time(actor, key)
         province_id = find_administered_province(actor, now)
         # Reveal accounts to administrators only.
-        if province_id and holder != seal_holder_id(province_id):
-            person = await run_in_threadpool(self.database.people.get_person, holder)
+        if province_id and holder_id != seal_holder_id(province_id):
+            person = await run_in_threadpool(self.database.people.get_person, holder_id)
             check_administers_account(actor, person, now)
-        bound = BoundCertificate(holder, province_id, parse_first_certificate(content, file_name), now)
-        return await self.binder.validate_and_bind(bound, content, actor, act_id)
+        binding = BoundCertificate(holder_id, province_id, parse_first_certificate(content, file_name), now)
+        return await self.binder.validate_and_bind(binding, content, actor, act_id)
 
     async def add_trusted_authority_or_crl(self, actor: Actor, key: str, content: bytes, name: str) -> Receipt:
         """Store the trusted authorities and revocation lists in a file; may raise AuthorityUnreadable."""
@@ -53,10 +53,13 @@ class CertificateActs:
         request = await run_in_threadpool(self._store_authority_file, actor, content, name, now)
         return await self.dispatch_act(find_administered_province(actor, now), key, request)
 
-    def remember_revocations(self, uploaded: Sequence[AuthorityPart]) -> None:
-        """Store permanently the entries of the CRLs in use and of the uploaded ones, even if those are outdated."""
+    def remember_revocations(self, uploaded_parts: Sequence[AuthorityPart]) -> None:
+        """Store permanently the entries of the CRLs in use and of the uploaded ones, even if those are outdated.
+
+        A part's ``place`` is its path in the trust folder.
+        """
         trust = self._load_trust()
-        for part in uploaded:
+        for part in uploaded_parts:
             with self.store.open(part.file.sha256) as content:
                 (der,) = split_der_objects(content.read())
             if part.place.startswith(f"{CRLS}/"):
@@ -78,24 +81,27 @@ class CertificateActs:
             self.database.uploads.record_upload(reference, actor.account_id, name, now)
             return reference
 
-        signers = list_possible_crl_signers(self._load_trust(), self.database.certificates.list_files())
-        pieces = split_authority_file(content, name, signers)
+        crl_signers = list_possible_crl_signers(self._load_trust(), self.database.certificates.list_files())
+        certificates_and_crls = split_authority_file(content, name, crl_signers)
         whole_file = store(content, name)
 
         parts = []
-        for piece in pieces:
-            file = store(piece.content, name if len(pieces) == 1 else f"{piece.issuer} - {name}")
-            valid_to = piece.valid_to.isoformat() if piece.valid_to else ""
-            parts.append(AuthorityPart(file, piece.place, piece.issuer, valid_to))
-        return EnterAuthority(actor, whole_file, tuple(parts), dict(self._iter_old_and_new_crl_paths(signers)))
+        for certificate_or_crl in certificates_and_crls:
+            file = store(
+                certificate_or_crl.content,
+                name if len(certificates_and_crls) == 1 else f"{certificate_or_crl.issuer} - {name}",
+            )
+            valid_to = certificate_or_crl.valid_to.isoformat() if certificate_or_crl.valid_to else ""
+            parts.append(AuthorityPart(file, certificate_or_crl.place, certificate_or_crl.issuer, valid_to))
+        return EnterAuthority(actor, whole_file, tuple(parts), dict(self._iter_old_and_new_crl_paths(crl_signers)))
 
-    def _iter_old_and_new_crl_paths(self, signers: Sequence[x509.Certificate]) -> Iterator[tuple[str, str]]:
-        for place, file in self.database.province_settings.list_uploaded_files().items():
-            if place.startswith(f"{CRLS}/"):
+    def _iter_old_and_new_crl_paths(self, crl_signers: Sequence[x509.Certificate]) -> Iterator[tuple[str, str]]:
+        for stored_path, file in self.database.province_settings.list_uploaded_files().items():
+            if stored_path.startswith(f"{CRLS}/"):
                 # An unreadable file, or one with several lists that a release stored whole, keeps its place.
                 with suppress(AuthorityUnreadable, ValueError), self.store.open(file.sha256) as content:
-                    (crl_file,) = split_authority_file(content.read(), file.name, signers)
-                    yield place, crl_file.place
+                    (crl_file,) = split_authority_file(content.read(), file.name, crl_signers)
+                    yield stored_path, crl_file.place
 
     def unbind_certificate(self, fingerprint: str, key: str, request: Unbind) -> Receipt:
         actor, act_id, now = get_actor_key_and_time(request.actor, key)

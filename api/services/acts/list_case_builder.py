@@ -76,7 +76,7 @@ class ListCaseBuilder:
 
     def preview_decision(self, actor: Actor, opening: Granting | Correction | Cancellation) -> Decision:
         self._check_printable(opening)
-        sent_act = SentAct("", opening.to_first_request(actor), "")
+        sent_act = SentAct(case_id="", request=opening.to_first_request(actor), key="")
         if isinstance(opening, Granting):
             return self._build_award_decision_case(sent_act, opening).decision
         return self._build_amending_decision_case(sent_act, opening).decision
@@ -108,7 +108,7 @@ class ListCaseBuilder:
         today = to_local_date(now)
         rulebook = self._rulebooks.in_force(province.id).select_rulebook_for_year(year)
         units = self._queries.get_unit_histories()
-        state = BlocRound(
+        round_ = BlocRound(
             id=sent_act.case_id,
             bloc_id=bloc_id,
             bloc_name=bloc.name,
@@ -128,71 +128,71 @@ class ListCaseBuilder:
             pack_sha256=rulebook.pack_sha256,
             pack_reason=rulebook.chosen_because,
         )
-        unit_kinds = {units.get_history(line.unit_id).kind for line in state.scores}
-        state = replace(state, is_school_year=bool(unit_kinds) and unit_kinds <= {*rulebook.school_year_units})
+        unit_kinds = {units.get_history(unit_score.unit_id).kind for unit_score in round_.scores}
+        round_ = replace(round_, is_school_year=bool(unit_kinds) and unit_kinds <= {*rulebook.school_year_units})
 
-        _dry_run_opening_act(sent_act, state, rulebook, now)
+        _dry_run_opening_act(sent_act, round_, rulebook, now)
         self._file_access.check_may_attach(sent_act.request.actor, sent_act.request.attached_files)
-        if self._queries.find_rounds_by_id([state.id]):
-            raise errors.RoundExists(year=year, round=state.id)
-        return RoundCase(state, narrow_rulebook_for_round(rulebook))
+        if self._queries.find_rounds_by_id([round_.id]):
+            raise errors.RoundExists(year=year, round=round_.id)
+        return RoundCase(round_, narrow_rulebook_for_round(rulebook))
 
     def _build_sitting_case(self, sent_act: SentAct, opening: Convening) -> SittingCase:
         now = datetime.now(UTC)
         council = self._database.accounts.get_council_for_sitting(opening.council_id, now)
-        state = opening.build_empty_sitting(
+        sitting = opening.build_empty_sitting(
             sent_act.case_id, council, self._queries.get_province(council.province_id), now
         )
         # Check permission first, so that an unauthorised user learns nothing about the cases.
-        sent_act.request.require_permission(state, now)
+        sent_act.request.require_permission(sitting, now)
 
         nominations = self.get_nominations_in_order(opening.nomination_ids, council.province_id)
         check_ready_for_sitting(nominations, opening.body)
         nominations = agenda_items.sort_by_award_and_bloc(nominations)
 
-        rules = list_case_rules(self._rulebooks, nominations)
-        list_rules.check_can_share_sitting(rules)
-        rulebook = list_rules.build_sitting_rulebook(rules)
-        state = replace(
-            state,
+        case_rules = list_case_rules(self._rulebooks, nominations)
+        list_rules.check_can_share_sitting(case_rules)
+        rulebook = list_rules.build_sitting_rulebook(case_rules)
+        sitting = replace(
+            sitting,
             agenda=tuple(map(build_ballot_candidate, nominations)),
             pack_id=rulebook.pack_id,
             places_left=self._database.allowances.count_places_for_council(nominations),
             vote_by=agenda_items.choose_voting_form(rulebook, opening.vote_by),
         )
-        _dry_run_opening_act(sent_act, state, rulebook, now)
-        return SittingCase(state, rulebook)
+        _dry_run_opening_act(sent_act, sitting, rulebook, now)
+        return SittingCase(sitting, rulebook)
 
     def _build_award_decision_case(self, sent_act: SentAct, opening: Granting) -> DecisionCase:
         nominations = sort_by_subject_kind(self.get_nominations_in_order(opening.nomination_ids))
         recipients = self._build_cited_recipients(nominations)
-        state = self._build_empty_decision(sent_act, opening, opening.award_id, nominations[0].province_id)
-        state = replace(state, recipients=recipients, kind=choose_grant_or_forward(nominations), **opening.terms)
-        self.get_nominations_in_order(opening.nomination_ids, state.province_id)
+        draft = self._build_empty_decision(sent_act, opening, opening.award_id, nominations[0].province_id)
+        draft = replace(draft, recipients=recipients, kind=choose_grant_or_forward(nominations), **opening.terms)
+        self.get_nominations_in_order(opening.nomination_ids, draft.province_id)  # raises for another province's
 
-        case = self._check_draft_and_assign_signer(sent_act, state, NamedCases(tuple(nominations)))
-        self._database.final_checks.check_next_step(state)
-        return case
+        workflow_input = self._check_draft_and_assign_signer(sent_act, draft, NamedCases(tuple(nominations)))
+        self._database.final_checks.check_next_step(draft)
+        return workflow_input
 
     def _build_cited_recipients(self, nominations: Sequence[Nomination]) -> tuple[Recipient, ...]:
         """Build a draft's recipients, each with the current name of its record and with its citation."""
         entries_by_chain = self._queries.map_entries_by_chain([case.chain for case in nominations], CITATION_TAGS)
         entries_by_case_id = {case.id: entries_by_chain.get(case.chain, ()) for case in nominations}
-        typed_citations = map_worded_citations(self._queries, entries_by_case_id)
+        earlier_citations_by_case_id = map_worded_citations(self._queries, entries_by_case_id)
         movements = self._database.movements.list_movements()
-        bloc_names = map_bloc_names(self._queries, nominations)
+        bloc_names_by_case_id = map_bloc_names(self._queries, nominations)
         names_by_case_id = self._database.subject_records.current_names(nominations)
 
         recipients = []
         for recipient, case in zip(build_recipients(nominations), nominations, strict=True):
-            if case.id in typed_citations:
-                citation, _draft = typed_citations[case.id]
+            if case.id in earlier_citations_by_case_id:
+                citation, _draft = earlier_citations_by_case_id[case.id]
             else:
                 citation = format_appraised_citation(
                     with_current_movement_name(case, movements),
                     find_valid_appraisal_entry(case, entries_by_case_id[case.id]),
                     self._rulebooks.of(case),
-                    bloc_name=bloc_names[case.id],
+                    bloc_name=bloc_names_by_case_id[case.id],
                 )
             name = names_by_case_id.get(case.id, recipient.name)
             recipients.append(replace(recipient, name=name, merit=citation).with_updated_line())
@@ -200,28 +200,28 @@ class ListCaseBuilder:
 
     def _build_amending_decision_case(self, sent_act: SentAct, opening: Correction | Cancellation) -> DecisionCase:
         award_decision = self._queries.get_decision(opening.decision_id)
-        state = self._build_empty_decision(sent_act, opening, award_decision.award_id, award_decision.province_id)
+        draft = self._build_empty_decision(sent_act, opening, award_decision.award_id, award_decision.province_id)
         nominations = self.get_nominations_in_order(opening.nomination_ids)
         recipients = build_change_recipients(award_decision, nominations, opening.names, opening.corrections)
-        state = replace(
-            state,
+        draft = replace(
+            draft,
             kind=opening.kind,
             recipients=recipients,
             refers_to=award_decision.id,
             explanation=opening.reason,
             ground=opening.ground,
         )
-        state = sync_change_with_grant(state, award_decision, self._queries.list_decision_changes(award_decision.id))
-        return self._check_draft_and_assign_signer(sent_act, state, NamedCases(nominations, award_decision))
+        draft = sync_change_with_grant(draft, award_decision, self._queries.list_decision_changes(award_decision.id))
+        return self._check_draft_and_assign_signer(sent_act, draft, NamedCases(nominations, award_decision))
 
     def _build_empty_decision(self, sent_act: SentAct, opening: Drafting, award_id: str, province_id: str) -> Decision:
         """Build a draft decision without recipients, in the successor of a merged province; check permission."""
         province = self._queries.get_province(province_id)
         now = datetime.now(UTC)
-        state = opening.build_empty_draft(sent_act.case_id, award_id, province, now)
-        sent_act.request.require_permission(state, now)
+        draft = opening.build_empty_draft(sent_act.case_id, award_id, province, now)
+        sent_act.request.require_permission(draft, now)
         return replace(
-            state,
+            draft,
             code=generate_verification_code(),
             issuer=self._get_issuing_office(province.id).committee.symbol,
             review=self._plan_review(province, now),
@@ -234,25 +234,25 @@ class ListCaseBuilder:
         return plan_review(body_ids, province, self._queries.get_unit_histories(), to_local_date(at))
 
     def _check_draft_and_assign_signer(
-        self, sent_act: SentAct, state: Decision, named_cases: NamedCases
+        self, sent_act: SentAct, draft: Decision, named_cases: NamedCases
     ) -> DecisionCase:
         # Report errors in the list before errors about the signer.
-        check_draft_nominations(state, named_cases)
-        rules = list_case_rules(self._rulebooks, named_cases.nominations)
-        if state.kind.takes_from_lists:
-            list_rules.check_can_share_decision(rules)
+        check_draft_nominations(draft, named_cases)
+        case_rules = list_case_rules(self._rulebooks, named_cases.nominations)
+        if draft.kind.takes_from_lists:
+            list_rules.check_can_share_decision(case_rules)
 
-        now = state.stage_since
-        signer_account = load_colleague_as_actor(self._database, sent_act.request.actor, state.signer_id, now)
-        signer = get_current_signer(signer_account, state.province_id, now)
+        now = draft.stage_since
+        signer_account = load_colleague_as_actor(self._database, sent_act.request.actor, draft.signer_id, now)
+        signer = get_current_signer(signer_account, draft.province_id, now)
         find_assignment = self._database.cases.assignment_for
-        check_signer_has_authority(signer, find_assignment(signer.account_id, state.province_id, now))
-        state = replace(state, signer_name=signer.name, signer_role=signer.role)
-        check_not_drafted_by_signer(state, sent_act.request.name_author(state, state.stage_since))
+        check_signer_has_authority(signer, find_assignment(signer.account_id, draft.province_id, now))
+        draft = replace(draft, signer_name=signer.name, signer_role=signer.role)
+        check_not_drafted_by_signer(draft, sent_act.request.name_author(draft, draft.stage_since))
 
-        rulebook = list_rules.build_decision_rulebook(rules).to_vote_on()
-        _dry_run_opening_act(sent_act, state, rulebook, now)
-        return DecisionCase(state, rulebook)
+        rulebook = list_rules.build_decision_rulebook(case_rules).to_vote_on()
+        _dry_run_opening_act(sent_act, draft, rulebook, now)
+        return DecisionCase(draft, rulebook)
 
     def get_nominations_in_order(self, nomination_ids: Sequence[str], province_id: str = "") -> tuple[Nomination, ...]:
         """Load each id once; raise NoCandidates if none, Unknown if one is missing or outside the province."""
@@ -272,8 +272,8 @@ class ListCaseBuilder:
 
     def _check_in_province(self, nominations: Sequence[Nomination], province_id: str) -> None:
         """Raise Unknown unless each nomination belongs to this province, or to one that was merged into it."""
-        stored_ids = {nomination.province_id for nomination in nominations}
-        provinces_by_stored_id = {stored_id: self._queries.get_province(stored_id) for stored_id in stored_ids}
+        stored_province_ids = {nomination.province_id for nomination in nominations}
+        provinces_by_stored_id = {stored_id: self._queries.get_province(stored_id) for stored_id in stored_province_ids}
         for nomination in nominations:
             if provinces_by_stored_id[nomination.province_id].id != province_id:
                 raise errors.Unknown(noun="nomination", id=nomination.id)
@@ -284,6 +284,6 @@ def generate_verification_code() -> str:
     return "".join(secrets.choice(LOOKUP_CODE_ALPHABET) for _ in range(LOOKUP_CODE_LENGTH))
 
 
-def _dry_run_opening_act(sent_act: SentAct, state: object, rulebook: Rulebook, now: datetime) -> None:
+def _dry_run_opening_act(sent_act: SentAct, new_case: object, rulebook: Rulebook, now: datetime) -> None:
     request = sent_act.request
-    request.validate_and_apply(state, Act(sent_act.id, request.actor, now, request.reason_given), rulebook)
+    request.validate_and_apply(new_case, Act(sent_act.id, request.actor, now, request.reason_given), rulebook)

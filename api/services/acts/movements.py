@@ -38,7 +38,7 @@ class MovementActs:
             request.require_permission(movement, now)
             for unit_id in request.unit_ids:
                 self.database.case_queries.get_unit(unit_id)
-        rules = self.rulebooks.in_force(movement.province_id)
+        rules_in_force = self.rulebooks.in_force(movement.province_id)
         today = to_local_date(now)
-        rulebook = rules.select_rulebook_for_case(CommendationKind.MOVEMENT, today.year, today)
+        rulebook = rules_in_force.select_rulebook_for_case(CommendationKind.MOVEMENT, today.year, today)
         return self.database.movements.apply_request(movement, request, act_id, now, rulebook)

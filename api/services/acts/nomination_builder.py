@@ -31,31 +31,33 @@ from workflows.messages import NominationCase
 
 
 def choose_nomination_rulebook(
-    rulebooks: Rulebooks, candidature: Candidature, venue: BlocRound | Province, received_on: date
+    rulebooks: Rulebooks, candidature: Candidature, round_or_province: BlocRound | Province, received_on: date
 ) -> Rulebook:
     """Return the round's rulebook if there is a round, else the one in force at the time."""
-    if isinstance(venue, BlocRound):
-        return rulebooks.of(venue)
-    return rulebooks.in_force(venue.id).select_rulebook_for_case(candidature.kind, candidature.year, received_on)
+    if isinstance(round_or_province, BlocRound):
+        return rulebooks.of(round_or_province)
+    return rulebooks.in_force(round_or_province.id).select_rulebook_for_case(
+        candidature.kind, candidature.year, received_on
+    )
 
 
 def build_initial_nomination(
-    candidature: Candidature, venue: BlocRound | Province, rulebook: Rulebook, now: datetime
+    candidature: Candidature, round_or_province: BlocRound | Province, rulebook: Rulebook, now: datetime
 ) -> Nomination:
     achieved_from, achieved_to = candidature.achievement_period
-    if isinstance(venue, BlocRound):
-        bloc_id = venue.bloc_id
-        province_id = venue.province_id
+    if isinstance(round_or_province, BlocRound):
+        bloc_id = round_or_province.bloc_id
+        province_id = round_or_province.province_id
     else:
         bloc_id = ""
-        province_id = venue.id
+        province_id = round_or_province.id
 
     return Nomination(
         id=candidature.nomination_id,
         round_id=candidature.round_id,
         bloc_id=bloc_id,
         province_id=province_id,
-        standing_body_id=venue.standing_body_id,
+        standing_body_id=round_or_province.standing_body_id,
         unit_id=candidature.unit_id,
         unit_name=candidature.unit_id,
         award_id=candidature.award_id,
@@ -116,9 +118,9 @@ class NominationBuilder:
         received_on = to_local_date(now)
         check_candidature_dates(candidature, received_on)
 
-        venue = round_ or self._queries.get_province_of_unit(candidature.unit_id)
-        rulebook = choose_nomination_rulebook(self._rulebooks, candidature, venue, received_on)
-        draft = build_initial_nomination(candidature, venue, rulebook, now)
+        round_or_province = round_ or self._queries.get_province_of_unit(candidature.unit_id)
+        rulebook = choose_nomination_rulebook(self._rulebooks, candidature, round_or_province, received_on)
+        draft = build_initial_nomination(candidature, round_or_province, rulebook, now)
         request.require_permission(draft, now)
 
         check_parent_may_propose(request, draft, round_, now, partial(may_be_on_record_at, self._database, candidature))
@@ -147,18 +149,20 @@ class NominationBuilder:
         self._database.final_checks.check_proposal(draft)
         return draft
 
-    def _check_nominee(self, candidature: Candidature, rule: AwardRule, units: UnitHistories, now: datetime) -> None:
+    def _check_nominee(
+        self, candidature: Candidature, award_rule: AwardRule, units: UnitHistories, now: datetime
+    ) -> None:
         """Check the nominee's personal details, and that the proposer may propose this award in the nominee's unit."""
         today = to_local_date(now)
         home_unit = units.get_history(candidature.record_unit_id)
         check_personal_details(candidature.subject_kind, candidature.birth, candidature.staff_number, today)
         if candidature.home_unit_id:
-            province_of = self._queries.get_province_of_unit
-            if province_of(home_unit.unit_id).id != province_of(candidature.unit_id).id:
+            get_province_of_unit = self._queries.get_province_of_unit
+            if get_province_of_unit(home_unit.unit_id).id != get_province_of_unit(candidature.unit_id).id:
                 raise errors.Unknown(noun="unit", id=home_unit.unit_id)
             units.check_active(home_unit.unit_id, today)
-            check_may_propose_for_home_unit(candidature, rule, units)
-        check_award_open_to_unit(rule, home_unit, home_unit.name_on(today))
+            check_may_propose_for_home_unit(candidature, award_rule, units)
+        check_award_open_to_unit(award_rule, home_unit, home_unit.name_on(today))
 
     def _check_not_proposed(self, nomination_id: str, request: Propose, now: datetime) -> None:
         """Raise AlreadyProposed unless the nomination is new or was withdrawn."""
@@ -168,5 +172,5 @@ class NominationBuilder:
             return
         try:
             request.require_permission(nomination, now)
-        except errors.WrongStage as refusal:
-            raise build_already_proposed_error(nomination) from refusal
+        except errors.WrongStage as error:
+            raise build_already_proposed_error(nomination) from error

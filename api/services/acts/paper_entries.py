@@ -20,7 +20,7 @@ from suyton.domain.procedure import Step
 
 
 def attach_scan_and_print_version(
-    files: FileAccess, decision: Decision, prints: Sequence[Print], request: IssueOnPaper | CorrectEntry
+    file_access: FileAccess, decision: Decision, prints: Sequence[Print], request: IssueOnPaper | CorrectEntry
 ) -> IssueOnPaper | CorrectEntry:
     """Return the request with its scan as one PDF, and with the print version that the scan shows.
 
@@ -30,7 +30,7 @@ def attach_scan_and_print_version(
     if not request.attached_files:
         return request
 
-    scan = files.combine_uploads_into_scan(request.actor, request.attached_files)
+    scan = file_access.combine_uploads_into_scan(request.actor, request.attached_files)
     version_on_scan = read_print_version_from_qr(decision, scan.qr_codes)
     check_scan_is_not_draft(decision, scan.text, has_image=scan.has_image)
 

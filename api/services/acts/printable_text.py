@@ -13,8 +13,8 @@ FORM_FIELD_BY_ATTRIBUTE = {"achievement_name": "achievement"}
 def check_printable(check: Callable[[str], None], *values: object) -> None:
     """Check every string in the given objects; raise CharacterUnprintable naming the field."""
     for value in values:
-        for name, text in _iter_nested_strings(value):
-            _check_field_printable(check, name, text)
+        for field_name, text in _iter_nested_strings(value):
+            _check_field_printable(check, field_name, text)
 
 
 def check_names_printable(check: Callable[[str], None], **names: str) -> None:
@@ -25,20 +25,20 @@ def check_names_printable(check: Callable[[str], None], **names: str) -> None:
 def _check_field_printable(check: Callable[[str], None], field: str, text: str) -> None:
     try:
         check(text)
-    except (CharacterUnprintable, NameHasLineBreak) as refusal:
-        refusal.concerns = (FORM_FIELD_BY_ATTRIBUTE.get(field, field),)
+    except (CharacterUnprintable, NameHasLineBreak) as error:
+        error.concerns = (FORM_FIELD_BY_ATTRIBUTE.get(field, field),)
         raise
 
 
-def _iter_nested_strings(node: object, name: str = "") -> Iterator[tuple[str, str]]:
+def _iter_nested_strings(node: object, field_name: str = "") -> Iterator[tuple[str, str]]:
     if isinstance(node, str):
-        yield name, node
+        yield field_name, node
     elif isinstance(node, Mapping):
         for value in node.values():
-            yield from _iter_nested_strings(value, name)
+            yield from _iter_nested_strings(value, field_name)
     elif isinstance(node, list | tuple):
         for value in node:
-            yield from _iter_nested_strings(value, name)
+            yield from _iter_nested_strings(value, field_name)
     elif is_dataclass(node) and not isinstance(node, Actor | DocumentReference | type):
         for field in fields(node):
             yield from _iter_nested_strings(getattr(node, field.name), field.name)

@@ -31,7 +31,7 @@ def fill_proposal_defaults(
     rulebooks: Rulebooks,
     actor: Actor,
     candidature: Candidature,
-    omitted: Collection[str],
+    omitted_fields: Collection[str],
     *,
     doubt_new_details: bool = False,
 ) -> Candidature:
@@ -45,40 +45,45 @@ def fill_proposal_defaults(
     today = to_local_date(now)
     allowed_unit_ids = actor.scopes(Role.UNIT_OFFICER, now)
     if not candidature.unit_id:
-        own_unit_ids = actor.without_inherited_roles().scopes(Role.UNIT_OFFICER, now)
-        if not own_unit_ids:
+        direct_unit_ids = actor.without_inherited_roles().scopes(Role.UNIT_OFFICER, now)
+        if not direct_unit_ids:
             raise NotAuthorised(act=NominationAct.PROPOSE.value, roles=Role.UNIT_OFFICER.value)
-        if len(own_unit_ids) > 1:
-            raise UnitNeeded(units=", ".join(own_unit_ids))
-        candidature = replace(candidature, unit_id=own_unit_ids[0])
+        if len(direct_unit_ids) > 1:
+            raise UnitNeeded(units=", ".join(direct_unit_ids))
+        candidature = replace(candidature, unit_id=direct_unit_ids[0])
     if candidature.unit_id not in allowed_unit_ids:
         return fill_in_year(candidature, today, today.year)  # reveal nothing to an unauthorised user
 
     queries = database.case_queries
     candidature = match_achievement(database, candidature)
     if not candidature.round_id:
-        rules = rulebooks.in_force(queries.get_province_of_unit(candidature.unit_id).id)
-        year_under_review = get_year_under_review(rules, today)
+        rules_in_force = rulebooks.in_force(queries.get_province_of_unit(candidature.unit_id).id)
+        year_under_review = get_year_under_review(rules_in_force, today)
         year = fill_in_year(candidature, today, year_under_review).year
-        rule = rules.select_rulebook_for_case(candidature.kind, year, today).award(candidature.award_id)
+        award_rule = rules_in_force.select_rulebook_for_case(candidature.kind, year, today).award(candidature.award_id)
     elif candidature.subject_name:
         round_ = queries.get_round(candidature.round_id)
         year = year_under_review = round_.year
-        rule = rulebooks.of(round_).award(candidature.award_id)
+        award_rule = rulebooks.of(round_).award(candidature.award_id)
     else:
         return fill_in_year(candidature, today, today.year)  # the round's year will replace it
 
-    histories = queries.get_unit_histories()
-    unit_name = histories.get_history(candidature.unit_id).name_on(today)
+    unit_histories = queries.get_unit_histories()
+    unit_name = unit_histories.get_history(candidature.unit_id).name_on(today)
     finder = NomineeFinder(
-        database=database, units=histories, actor=actor, unit_id=candidature.unit_id, rules={rule.id: rule}, at=now
+        database=database,
+        units=unit_histories,
+        actor=actor,
+        unit_id=candidature.unit_id,
+        rules_by_award_id={award_rule.id: award_rule},
+        at=now,
     )
     candidature = _fill_nominee(
-        finder, fill_in_only_allowed_kinds(candidature, rule, omitted), omitted, doubt_new_details
+        finder, fill_in_only_allowed_kinds(candidature, award_rule, omitted_fields), omitted_fields, doubt_new_details
     )
-    if candidature.round_id or candidature.home_unit_id or not route_begins_in_bloc(candidature, rule):
+    if candidature.round_id or candidature.home_unit_id or not route_begins_in_bloc(candidature, award_rule):
         # The default year depends on the commendation type, which was filled in only just above.
-        default_year = today.year if needs_date_for_earlier_year(candidature, rule) else year_under_review
+        default_year = today.year if needs_date_for_earlier_year(candidature, award_rule) else year_under_review
         return fill_in_year(candidature, today, default_year)
 
     chosen_year = year if candidature.stated_last_day else candidature.year
@@ -125,8 +130,8 @@ def _fill_nominee(
     if not (match.is_in_doubt or (doubt_new_details and has_new_details)):
         return match.candidature
 
-    details = (candidature.birth, candidature.staff_number, candidature.home_unit_id)
-    is_older_client = "ask_about_namesakes" in omitted_fields and not any(details)
+    identifying_details = (candidature.birth, candidature.staff_number, candidature.home_unit_id)
+    is_older_client = "ask_about_namesakes" in omitted_fields and not any(identifying_details)
     if is_older_client:
         namesakes = [record for record in match.matches if is_same_name(record.name, name)]
         if candidature.workplace:
@@ -135,5 +140,5 @@ def _fill_nominee(
             return match.use_record(namesakes[0]) if namesakes else match.as_new
 
     records_text = "; ".join(f"{record.id} ({describe_record(record)})" for record in match.matches)
-    subject_ids = ListFact(record.id for record in match.matches)
-    raise PossibleNamesake(name=name, records=records_text, subject_ids=subject_ids, new_id=match.as_new.subject_id)
+    record_ids = ListFact(record.id for record in match.matches)
+    raise PossibleNamesake(name=name, records=records_text, subject_ids=record_ids, new_id=match.as_new.subject_id)

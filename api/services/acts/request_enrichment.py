@@ -72,70 +72,72 @@ class RequestEnricher:
     database: Database
     rulebooks: Rulebooks
     file_access: FileAccess
-    papers: PaperSources
+    paper_sources: PaperSources
     sender: ActSender
     list_case_builder: ListCaseBuilder
     signing: SigningActs
 
-    async def enrich_request(self, act: SentAct) -> Request[Any]:
+    async def enrich_request(self, sent_act: SentAct) -> Request[Any]:
         """Validate the request against the database and add the data that its workflow needs."""
-        act = replace(act, request=await self._add_current_members(act))
-        match act.request:
+        sent_act = replace(sent_act, request=await self._add_current_members(sent_act))
+        match sent_act.request:
             case OnNomination():
-                return await self._enrich_nomination_request(act)
-            case Register() as request if await self.sender.find_receipt_async(act) is None:
-                await run_in_threadpool(self._check_awards_open_to_unit, act, request)
+                return await self._enrich_nomination_request(sent_act)
+            case Register() as request if await self.sender.find_receipt_async(sent_act) is None:
+                await run_in_threadpool(self._check_awards_open_to_unit, sent_act, request)
             case RecordStandIn() | RecordPresence() | EnterPaperCount() | ConfirmPaperCount() as request:
-                return await run_in_threadpool(self._enrich_sitting_request, act, request)
+                return await run_in_threadpool(self._enrich_sitting_request, sent_act, request)
             case AddItems() as request:
-                request_with_rules = await run_in_threadpool(self._add_rules_of_items, act, request)
-                await self.sender.wait_for_pending_updates(act, request.nomination_ids)
+                request_with_rules = await run_in_threadpool(self._add_rules_of_items, sent_act, request)
+                await self.sender.wait_for_pending_updates(sent_act, request.nomination_ids)
                 return request_with_rules
             case OnDecision() as request:
-                return await run_in_threadpool(self._enrich_decision_request, act, request)
-        return act.request
+                return await run_in_threadpool(self._enrich_decision_request, sent_act, request)
+        return sent_act.request
 
-    async def _enrich_nomination_request(self, act: SentAct) -> Request[Any]:
-        match act.request:
+    async def _enrich_nomination_request(self, sent_act: SentAct) -> Request[Any]:
+        match sent_act.request:
             case DestroyDossier() | RecordHigherDecision() as request:
-                return await run_in_threadpool(self._add_retention_or_forwarding_date, act, request)
-            case ReturnForSupplement(reason="", to_bring=papers) as request if papers:
-                reason = self.papers.wording.format_message("vi", "retold.papers_to_bring", papers=", ".join(papers))
+                return await run_in_threadpool(self._add_retention_or_forwarding_date, sent_act, request)
+            case ReturnForSupplement(reason="", to_bring=requested_kinds) as request if requested_kinds:
+                reason = self.paper_sources.wording.format_message(
+                    "vi", "retold.papers_to_bring", papers=", ".join(requested_kinds)
+                )
                 return replace(request, reason=reason)
-            case SetDayOfReceipt() | Resubmit() as request if await self.sender.find_receipt_async(act) is None:
-                return await run_in_threadpool(self._enrich_from_audit_log, act, request)
+            case SetDayOfReceipt() | Resubmit() as request if await self.sender.find_receipt_async(sent_act) is None:
+                return await run_in_threadpool(self._enrich_from_audit_log, sent_act, request)
             case AnswerConsultation() | AnswerComplaint(upheld=True) as request:
-                return await run_in_threadpool(self._enrich_answer, act, request)
+                return await run_in_threadpool(self._enrich_answer, sent_act, request)
             case CorrectSpelling() as request:
-                return await run_in_threadpool(self._add_name_on_record, act, request)
+                return await run_in_threadpool(self._add_name_on_record, sent_act, request)
             case Consult() as request:
-                receipt = await self.sender.find_receipt_async(act)
-                return await run_in_threadpool(self._resolve_consulted_agency, act, request, receipt)
-        return act.request
+                receipt = await self.sender.find_receipt_async(sent_act)
+                return await run_in_threadpool(self._resolve_consulted_agency, sent_act, request, receipt)
+        return sent_act.request
 
-    async def _add_current_members(self, act: SentAct) -> Request[Any]:
-        if not isinstance(act.request, ACTS_THAT_READ_MEMBERS):
-            return act.request
-        case = await run_in_threadpool(self.sender.load_case, act)
+    async def _add_current_members(self, sent_act: SentAct) -> Request[Any]:
+        if not isinstance(sent_act.request, ACTS_THAT_READ_MEMBERS):
+            return sent_act.request
+        case = await run_in_threadpool(self.sender.load_case, sent_act)
         if isinstance(case, BlocRound):
-            request = await run_in_threadpool(add_round_facts, self.database, self.rulebooks, case, act.request)
-            act = replace(act, request=request)
+            request = await run_in_threadpool(add_round_facts, self.database, self.rulebooks, case, sent_act.request)
+            sent_act = replace(sent_act, request=request)
 
         members = CurrentMembers(self.database, datetime.now(UTC))
         add_members = members.add_to_sitting_act if isinstance(case, Sitting) else members.add_to_round_act
         try:
-            return await run_in_threadpool(add_members, case, act.request)
+            return await run_in_threadpool(add_members, case, sent_act.request)
         except DomainError:
-            if await self.sender.find_receipt_async(act) is None:
+            if await self.sender.find_receipt_async(sent_act) is None:
                 raise
-            return act.request  # a retry of an act that is recorded
+            return sent_act.request  # a retry of an act that is recorded
 
-    def _add_name_on_record(self, act: SentAct, request: CorrectSpelling) -> CorrectSpelling:
-        case = self.database.case_queries.get_nomination(act.case_id)
+    def _add_name_on_record(self, sent_act: SentAct, request: CorrectSpelling) -> CorrectSpelling:
+        case = self.database.case_queries.get_nomination(sent_act.case_id)
         return replace(request, name_on_record=self.database.subject_records.current_names([case]).get(case.id))
 
-    def _enrich_decision_request(self, act: SentAct, request: OnDecision) -> OnDecision:
-        decision, receipt = self.signing.load_and_check(act)
+    def _enrich_decision_request(self, sent_act: SentAct, request: OnDecision) -> OnDecision:
+        decision, receipt = self.signing.load_and_check(sent_act)
         match request:
             case OnReview() if receipt is None:
                 request.require_permission(decision, datetime.now(UTC))
@@ -151,56 +153,62 @@ class RequestEnricher:
         return request
 
     def _add_retention_or_forwarding_date(
-        self, act: SentAct, request: DestroyDossier | RecordHigherDecision
+        self, sent_act: SentAct, request: DestroyDossier | RecordHigherDecision
     ) -> DestroyDossier | RecordHigherDecision:
         """Add the end of retention to `DestroyDossier`, or the submission letter's date to `RecordHigherDecision`."""
-        case: Nomination = self.sender.load_case(act)
+        case: Nomination = self.sender.load_case(sent_act)
         if isinstance(request, DestroyDossier):
             return replace(request, keep_until=get_retention_end_date(case, self.rulebooks))
         # Read from the letter, since the first answer overwrites the nomination's own date.
         letter = self.database.case_queries.find_decisions_by_id([case.decision_id]).get(case.decision_id)
         return replace(request, forwarded_on=letter.dated_on if letter else None)
 
-    def _enrich_from_audit_log(self, act: SentAct, request: SetDayOfReceipt | Resubmit) -> Request[Any]:
+    def _enrich_from_audit_log(self, sent_act: SentAct, request: SetDayOfReceipt | Resubmit) -> Request[Any]:
         if isinstance(request, SetDayOfReceipt):
-            return self._add_rules_for_day_of_receipt(act, request)
-        return self._add_current_files(act, request) if request.remove else request
+            return self._add_rules_for_day_of_receipt(sent_act, request)
+        return self._add_current_files(sent_act, request) if request.remove else request
 
-    def _add_current_files(self, act: SentAct, request: Resubmit) -> Resubmit:
-        case: Nomination = self.sender.load_case(act)
+    def _add_current_files(self, sent_act: SentAct, request: Resubmit) -> Resubmit:
+        case: Nomination = self.sender.load_case(sent_act)
         versions = sort_dossier_versions(case, self.database.case_queries.list_chain_entries(case.chain))
         return replace(request, current_files=versions.sent_by_unit)
 
-    def _add_rules_for_day_of_receipt(self, act: SentAct, request: SetDayOfReceipt) -> SetDayOfReceipt:
+    def _add_rules_for_day_of_receipt(self, sent_act: SentAct, request: SetDayOfReceipt) -> SetDayOfReceipt:
         """Add the case's original rules and arrival time to a request that sets its day of receipt.
 
         For a case outside a round, also add the rules that will apply: the national rules of the new day, with the
         provincial rules that the case began with.
         """
-        case = self.sender.load_case(act)
+        case = self.sender.load_case(sent_act)
         now = datetime.now(UTC)
         request.require_permission(case, now)  # before revealing anything
         day_of_receipt.check_day_of_receipt(case, request.received_on, now)
 
-        entries = self.database.case_queries.map_entries_by_chain([case.chain], day_of_receipt.RECEIPT_HISTORY_TAGS)
-        beginning = day_of_receipt.read_original_rules_and_arrival(case, entries.get(case.chain, ()))
+        entries_by_chain = self.database.case_queries.map_entries_by_chain(
+            [case.chain], day_of_receipt.RECEIPT_HISTORY_TAGS
+        )
+        original_receipt = day_of_receipt.read_original_rules_and_arrival(case, entries_by_chain.get(case.chain, ()))
         if case.round_id:
-            return replace(request, beginning=beginning)
+            return replace(request, beginning=original_receipt)
 
-        sha256 = beginning.pack_sha256 or self.rulebooks.read(case.province_id, beginning.pack_id)[0].sha256
-        case_with_original_rules = replace(case, pack_id=beginning.pack_id, pack_sha256=sha256)
-        rules = self.rulebooks.select_for_day_of_receipt(case_with_original_rules, request.received_on)
-        return replace(request, beginning=beginning, rules=rules.only([case.award_id]))
+        pack_hash = (
+            original_receipt.pack_sha256 or self.rulebooks.read(case.province_id, original_receipt.pack_id)[0].sha256
+        )
+        case_with_original_rules = replace(case, pack_id=original_receipt.pack_id, pack_sha256=pack_hash)
+        rulebook = self.rulebooks.select_for_day_of_receipt(case_with_original_rules, request.received_on)
+        return replace(request, beginning=original_receipt, rules=rulebook.only([case.award_id]))
 
-    def _enrich_answer(self, act: SentAct, request: AnswerConsultation | AnswerComplaint) -> Request[Any]:
+    def _enrich_answer(self, sent_act: SentAct, request: AnswerConsultation | AnswerComplaint) -> Request[Any]:
         if isinstance(request, AnswerComplaint):
-            return self._add_needs_appraisal_flag(act, request)
+            return self._add_needs_appraisal_flag(sent_act, request)
         return self._add_earlier_uses_of_scan(request)
 
-    def _add_needs_appraisal_flag(self, act: SentAct, request: AnswerComplaint) -> AnswerComplaint:
-        case = self.sender.load_case(act)
+    def _add_needs_appraisal_flag(self, sent_act: SentAct, request: AnswerComplaint) -> AnswerComplaint:
+        case = self.sender.load_case(sent_act)
         try:
-            step = request.validate_and_apply(case, request.to_act(act.id, datetime.now(UTC)), self.rulebooks.of(case))
+            step = request.validate_and_apply(
+                case, request.to_act(sent_act.id, datetime.now(UTC)), self.rulebooks.of(case)
+            )
         except DomainError:
             return request  # the workflow refuses it, or it is a retry of an answer that is recorded
         return replace(request, needs_appraisal=self.database.complaints.needs_new_appraisal(case, step))
@@ -211,7 +219,7 @@ class RequestEnricher:
         entries = self.database.case_queries.list_entries_with_file(request.paper.sha256, ANSWER_TAGS)
         return replace(request, scan_uses=tuple(dict.fromkeys(map(ScanUse.from_entry, entries))))
 
-    def _resolve_consulted_agency(self, act: SentAct, request: Consult, receipt: Receipt | None) -> Consult:
+    def _resolve_consulted_agency(self, sent_act: SentAct, request: Consult, receipt: Receipt | None) -> Consult:
         """Resolve the agency by id or name; an unknown agency keeps the given name."""
         now = datetime.now(UTC)
         units = self.database.case_queries.list_units()
@@ -224,28 +232,28 @@ class RequestEnricher:
         has_officer = bool(self.database.accounts.list_staffed_scopes(Role.AGENCY_OFFICER, [agency_id], now))
         is_retry = receipt is not None
         if not is_retry and not (has_officer or request.letter):
-            request.require_permission(self.sender.load_case(act), now)  # before revealing anything
+            request.require_permission(self.sender.load_case(sent_act), now)  # before revealing anything
             raise AgencyHasNoAccount(agency=agency_name)
         return replace(request, agency_id=agency_id, agency_name=agency_name)
 
-    def _check_awards_open_to_unit(self, act: SentAct, request: Register) -> None:
+    def _check_awards_open_to_unit(self, sent_act: SentAct, request: Register) -> None:
         """Raise AwardForOthers if the unit registers for an award not open to its kind."""
-        round_ = self.sender.load_case(act)
+        round_ = self.sender.load_case(sent_act)
         now = datetime.now(UTC)
         request.require_permission(round_, now)  # before revealing anything
         unit = self.database.case_queries.get_unit_histories().get_history(request.unit_id)
-        name = unit.name_on(to_local_date(now))
+        unit_name = unit.name_on(to_local_date(now))
         rulebook = self.rulebooks.of(round_)
         for award_id in request.award_ids:
-            check_award_open_to_unit(rulebook.award(award_id), unit, name)
+            check_award_open_to_unit(rulebook.award(award_id), unit, unit_name)
 
-    def _enrich_sitting_request(self, act: SentAct, request: RecordStandIn | SittingVote) -> Request[Any]:
+    def _enrich_sitting_request(self, sent_act: SentAct, request: RecordStandIn | SittingVote) -> Request[Any]:
         if isinstance(request, RecordStandIn):
-            return self._add_stand_in_name(act, request)
-        return add_sitting_facts(self.database, self.sender.load_case(act), request)
+            return self._add_stand_in_name(sent_act, request)
+        return add_sitting_facts(self.database, self.sender.load_case(sent_act), request)
 
-    def _add_stand_in_name(self, act: SentAct, request: RecordStandIn) -> RecordStandIn:
-        sitting = self.sender.load_case(act)
+    def _add_stand_in_name(self, sent_act: SentAct, request: RecordStandIn) -> RecordStandIn:
+        sitting = self.sender.load_case(sent_act)
         now = datetime.now(UTC)
         # Check permission first, so that an unauthorised user learns nothing about accounts.
         request.require_permission(sitting, now)
@@ -254,16 +262,18 @@ class RequestEnricher:
             raise StandInNotAppointed(name=stand_in.name)
         return replace(request, name=stand_in.name)
 
-    def _add_rules_of_items(self, act: SentAct, request: AddItems) -> AddItems:
+    def _add_rules_of_items(self, sent_act: SentAct, request: AddItems) -> AddItems:
         """Add the nominations' rules; raise Unknown unless all belong to the sitting's province, or MixedRules."""
-        sitting = self.sender.load_case(act)
+        sitting = self.sender.load_case(sent_act)
         request.require_permission(sitting, datetime.now(UTC))  # before revealing anything
         nominations = self.list_case_builder.get_nominations_in_order(request.nomination_ids, sitting.province_id)
-        rules = list_case_rules(self.rulebooks, nominations)
-        list_rules.check_can_share_sitting(rules)
+        case_rules = list_case_rules(self.rulebooks, nominations)
+        list_rules.check_can_share_sitting(case_rules)
         return replace(
             request,
-            rulebook=list_rules.build_sitting_rulebook(rules).only(nomination.award_id for nomination in nominations),
+            rulebook=list_rules.build_sitting_rulebook(case_rules).only(
+                nomination.award_id for nomination in nominations
+            ),
         )
 
     def _check_and_add_new_signer(self, decision: Decision, request: Reassign, receipt: Receipt | None) -> Reassign:
@@ -273,8 +283,8 @@ class RequestEnricher:
             return replace(request, signer_name=decision.signer_name, signer_role=decision.signer_role)
 
         request.require_permission(decision, now)
-        account = load_colleague_as_actor(self.database, request.actor, request.signer_id, now)
-        signer = get_current_signer(account, decision.province_id, now)
+        signer_account = load_colleague_as_actor(self.database, request.actor, request.signer_id, now)
+        signer = get_current_signer(signer_account, decision.province_id, now)
         find_assignment = self.database.cases.assignment_for
         check_signer_has_authority(signer, find_assignment(signer.account_id, decision.province_id, now))
         return replace(request, signer_name=signer.name, signer_role=signer.role)
@@ -282,7 +292,7 @@ class RequestEnricher:
     def preview_paper_entry(self, decision: Decision, request: IssueOnPaper | CorrectEntry) -> Decision:
         """Return the decision as it would be after this paper entry; raise any error that the act would raise."""
         full_request = self._add_signer_wages_and_scan(decision, request)
-        step = dry_run_paper_issue_or_correction(self.papers, decision, full_request, datetime.now(UTC))
+        step = dry_run_paper_issue_or_correction(self.paper_sources, decision, full_request, datetime.now(UTC))
         return self.database.paper_entries.dry_run_paper_decision_step(step)
 
     def _add_signer_wages_and_scan(
@@ -292,13 +302,15 @@ class RequestEnricher:
         now = datetime.now(UTC)
         request.require_permission(decision, now)  # before revealing anything
 
-        account = load_colleague_as_actor(self.database, request.actor, request.signer_id or decision.signer_id, now)
-        day = min(request.signed_on, to_local_date(now))
-        signer = get_signer_on_date(account, decision.province_id, day)
+        signer_account = load_colleague_as_actor(
+            self.database, request.actor, request.signer_id or decision.signer_id, now
+        )
+        signing_day = min(request.signed_on, to_local_date(now))
+        signer = get_signer_on_date(signer_account, decision.province_id, signing_day)
         decision_with_signer = replace(decision, signer_id=signer.account_id)
         assignment = self.database.cases.assignment_on(decision_with_signer, request.signed_on)
 
-        wages = list_base_wages(self.rulebooks, decision)
-        request = replace(request, signer=signer, assignment=assignment, base_wages=wages)
+        base_wages = list_base_wages(self.rulebooks, decision)
+        request = replace(request, signer=signer, assignment=assignment, base_wages=base_wages)
         prints = self.database.paper_entries.list_prints(decision.id)
         return attach_scan_and_print_version(self.file_access, decision, prints, request)

@@ -60,7 +60,7 @@ class SigningActs:
         sender: ActSender,
         paperwork: Paperwork,
         certificates: Certificates,
-        read_papers: ReadDrafts,
+        read_drafts: ReadDrafts,
         get_base_wages: Callable[[Decision], tuple[BaseWage, ...]],
         get_signing_methods: Callable[[Decision, datetime], AllowedSigningMethods],
         run_final_check: Callable[[Decision], None],
@@ -69,13 +69,13 @@ class SigningActs:
         self._sender = sender
         self._paperwork = paperwork
         self._certificates = certificates
-        self._read_papers = read_papers
-        self._wages_of = get_base_wages
+        self._read_drafts = read_drafts
+        self._get_base_wages = get_base_wages
         self._get_signing_methods = get_signing_methods
         self._run_final_check = run_final_check
         self._find_signer_name = find_signer_name
         self._wrong_secret_limit = RateLimit(
-            MAX_WRONG_SECRETS, LOCKOUT_SECONDS, refusal=lambda seconds: errors.SigningKeyLockedOut(seconds=seconds)
+            MAX_WRONG_SECRETS, LOCKOUT_SECONDS, make_error=lambda seconds: errors.SigningKeyLockedOut(seconds=seconds)
         )
 
     def load_and_check(
@@ -99,11 +99,11 @@ class SigningActs:
             # The signing mode does not restrict numbering and sealing, so that a signed decision can still be issued.
             if isinstance(request, Prepare | Sign | IssueOnPaper) and decision.stage is DecisionStage.IN_SIGNING:
                 check_cleared(decision)
-                methods = self._get_signing_methods(decision, now)
+                signing_methods = self._get_signing_methods(decision, now)
                 if isinstance(request, IssueOnPaper):
-                    methods.check_paper_allowed()
+                    signing_methods.check_paper_allowed()
                 else:
-                    methods.check_digital_allowed()
+                    signing_methods.check_digital_allowed()
                 is_signed_file = isinstance(request, Sign) and request.document is not None
                 if is_signed_file and decision.signer_name != self._find_signer_name(decision):
                     raise errors.DocumentNotPrepared(title=decision.title)
@@ -124,18 +124,18 @@ class SigningActs:
         if expected_revision is None:
             return
 
-        own_keys = [replace(sent_act, key=f"{sent_act.key}:number").id]
+        own_act_ids = [replace(sent_act, key=f"{sent_act.key}:number").id]
         # The request's own preparation may fill in a new name or base wage, which the signer must have been shown.
-        reading = self._find_reading(sent_act)
-        if reading and reading.is_of(decision):
-            own_keys.append(replace(sent_act, key=f"{sent_act.key}:prepare").id)
-        check_unchanged_since(expected_revision, self._sender.list_entries(sent_act), own_keys)
+        opened_draft = self._find_opened_draft(sent_act)
+        if opened_draft and opened_draft.is_of(decision):
+            own_act_ids.append(replace(sent_act, key=f"{sent_act.key}:prepare").id)
+        check_unchanged_since(expected_revision, self._sender.list_entries(sent_act), own_act_ids)
 
-    def _find_reading(self, sent_act: SentAct) -> OpenedPaper | None:
+    def _find_opened_draft(self, sent_act: SentAct) -> OpenedPaper | None:
         account_id = sent_act.request.actor.account_id
-        return self._read_papers.find_read_status(account_id, [sent_act.case_id]).get(sent_act.case_id)
+        return self._read_drafts.find_read_status(account_id, [sent_act.case_id]).get(sent_act.case_id)
 
-    async def check_signing_key_usable(self, account_id: str, holder: str, secret: str, at: datetime) -> None:
+    async def check_signing_key_usable(self, account_id: str, holder_id: str, secret: str, at: datetime) -> None:
         """Check that the key unlocks and its certificate is valid and bound to the holder.
 
         Call this first, so that no signature or number is wasted. Wrong secrets are rate limited per account, so that
@@ -147,12 +147,12 @@ class SigningActs:
             try:
                 with self._wrong_secret_limit.count_failed_attempt(account_id, errors.WrongSecret):
                     # In a lambda, so that the signer's first use does not load it on the event loop.
-                    certificate = await run_in_threadpool(lambda: self._paperwork.signer.ready(holder, secret, at))
+                    certificate = await run_in_threadpool(lambda: self._paperwork.signer.ready(holder_id, secret, at))
             except errors.WrongSecret:
-                log.info("key.refused", extra={"account": account_id, "key": holder})
+                log.info("key.refused", extra={"account": account_id, "key": holder_id})
                 raise
 
-        bindings = await run_in_threadpool(self._certificates.bound_to, holder, at)
+        bindings = await run_in_threadpool(self._certificates.bound_to, holder_id, at)
         if certificate.fingerprint not in {binding.certificate.fingerprint for binding in bindings}:
             raise errors.WrongCertificate(subject=certificate.subject)
 
@@ -174,15 +174,15 @@ class SigningActs:
         check_actor_is_signer(draft, actor)
         await self.check_signing_key_usable(actor.account_id, actor.account_id, secret, now)
 
-        wages = await run_in_threadpool(self._wages_of, draft)
-        await self._sender.send_act(SentAct(decision_id, Prepare(actor, base_wages=wages), f"{key}:prepare"))
+        base_wages = await run_in_threadpool(self._get_base_wages, draft)
+        await self._sender.send_act(SentAct(decision_id, Prepare(actor, base_wages=base_wages), f"{key}:prepare"))
         signed_pdf = await run_in_threadpool(self._sign_prepared_pdf, sent_act, secret, expected_revision)
-        return await self._sender.send_act(replace(sent_act, request=Sign(actor, signed_pdf, base_wages=wages)))
+        return await self._sender.send_act(replace(sent_act, request=Sign(actor, signed_pdf, base_wages=base_wages)))
 
     def _sign_prepared_pdf(self, sent_act: SentAct, secret: str, expected_revision: int | None) -> DocumentReference:
         decision: Decision = self._sender.load_case(sent_act)
-        if reading := self._find_reading(sent_act):
-            reading.check_same_file_as_read(decision)
+        if opened_draft := self._find_opened_draft(sent_act):
+            opened_draft.check_same_file_as_read(decision)
         self._check_unchanged(sent_act, decision, expected_revision)
 
         spec = SignatureSpec(sent_act.request.actor.account_id, SIGNATURE, datetime.now(UTC))
@@ -200,8 +200,8 @@ class SigningActs:
         await run_in_threadpool(self._check_document_stored, document)
         sent_act = SentAct(decision_id, Sign(actor, document), key)
         draft, _ = await run_in_threadpool(self.load_and_check, sent_act, expected_revision)
-        wages = await run_in_threadpool(self._wages_of, draft)
-        return await self._sender.send_act(replace(sent_act, request=Sign(actor, document, base_wages=wages)))
+        base_wages = await run_in_threadpool(self._get_base_wages, draft)
+        return await self._sender.send_act(replace(sent_act, request=Sign(actor, document, base_wages=base_wages)))
 
     async def seal_and_issue_decision(
         self,
@@ -219,58 +219,58 @@ class SigningActs:
         """
         sent_act = SentAct(decision_id, Issue(actor, None, publish), key)
         now = datetime.now(UTC)
-        state, receipt = await run_in_threadpool(self.load_and_check, sent_act, expected_revision)
+        decision, receipt = await run_in_threadpool(self.load_and_check, sent_act, expected_revision)
         if receipt:
-            return await self._sender.send_act(replace(sent_act, request=Issue(actor, state.issued_paper, publish)))
+            return await self._sender.send_act(replace(sent_act, request=Issue(actor, decision.issued_paper, publish)))
 
-        _choose_first_step(sent_act.request, state).require_permission(state, now)
-        holder = seal_holder_id(state.province_id)
-        await self.check_signing_key_usable(actor.account_id, holder, secret, now)
+        _choose_first_step(sent_act.request, decision).require_permission(decision, now)
+        holder_id = seal_holder_id(decision.province_id)
+        await self.check_signing_key_usable(actor.account_id, holder_id, secret, now)
 
-        if state.numbered_paper is None:
-            await run_in_threadpool(self.check_signature_still_valid, actor, state)
-            state = await self._assign_decision_number(actor, key, state)
+        if decision.numbered_paper is None:
+            await run_in_threadpool(self.check_signature_still_valid, actor, decision)
+            decision = await self._assign_decision_number(actor, key, decision)
 
-        spec = SignatureSpec(holder, SEAL, datetime.now(UTC))
-        sealed_pdf = await run_in_threadpool(self._sign_and_store_pdf, state.numbered_paper, state, spec, secret)
+        spec = SignatureSpec(holder_id, SEAL, datetime.now(UTC))
+        sealed_pdf = await run_in_threadpool(self._sign_and_store_pdf, decision.numbered_paper, decision, spec, secret)
         return await self._sender.send_act(replace(sent_act, request=Issue(actor, sealed_pdf, publish)))
 
-    def check_signature_still_valid(self, actor: Actor, state: Decision) -> None:
+    def check_signature_still_valid(self, actor: Actor, decision: Decision) -> None:
         """Raise EarlierSignatureInvalid if the decision's signature is no longer valid.
 
         Call this before numbering, because a numbered decision cannot be sent back.
         """
-        if state.stage is not DecisionStage.SIGNED or state.signed_paper is None:
+        if decision.stage is not DecisionStage.SIGNED or decision.signed_paper is None:
             return
-        Number(actor).require_permission(state, datetime.now(UTC))
+        Number(actor).require_permission(decision, datetime.now(UTC))
 
-        with self._paperwork.store.open(state.signed_paper.sha256) as content:
+        with self._paperwork.store.open(decision.signed_paper.sha256) as content:
             examination = self._paperwork.checker.examine(content.read())
         if not examination.readable:  # it was readable when it was accepted, so the check broke off
             raise errors.CheckerBusy(variant="signatures_unchecked")
         examination.check_signatures()
 
-    async def _assign_decision_number(self, actor: Actor, key: str, state: Decision) -> Decision:
+    async def _assign_decision_number(self, actor: Actor, key: str, decision: Decision) -> Decision:
         """Assign a number and fill it into the PDF, resuming an interrupted attempt.
 
         Raises Unsettled if the numbered PDF is still missing, as when the store is full.
         """
-        sent_act = SentAct(state.id, Number(actor), f"{key}:number")
+        sent_act = SentAct(decision.id, Number(actor), f"{key}:number")
         try:
             await self._sender.send_act(sent_act)
         except errors.WrongStage:
             # Numbered under another key; this request has made the workflow finish the PDF.
-            if state.stage is DecisionStage.SIGNED:
+            if decision.stage is DecisionStage.SIGNED:
                 raise
 
-        decision: Decision = await run_in_threadpool(self._sender.load_case, sent_act)
-        if decision.numbered_paper is None:
+        numbered_decision: Decision = await run_in_threadpool(self._sender.load_case, sent_act)
+        if numbered_decision.numbered_paper is None:
             # Temporal repeats its result for the same update id, so retry under a new one.
             await self._sender.send_act(sent_act.with_fresh_update_id())
-            decision = await run_in_threadpool(self._sender.load_case, sent_act)
-        if decision.numbered_paper is None:
+            numbered_decision = await run_in_threadpool(self._sender.load_case, sent_act)
+        if numbered_decision.numbered_paper is None:
             raise errors.Unsettled()
-        return decision
+        return numbered_decision
 
     async def submit_sealed_pdf(
         self,
@@ -289,19 +289,21 @@ class SigningActs:
 
     # --- a test page ---------------------------------------------------------------------------
 
-    async def sign_test_page(self, actor: Actor, key: str, bound: BoundCertificate, secret: str) -> Receipt:
-        await self.check_signing_key_usable(actor.account_id, bound.holder, secret, datetime.now(UTC))
-        spec = SignatureSpec(bound.holder, _get_signature_field_name(bound), datetime.now(UTC))
-        page = await run_in_threadpool(self._paperwork.papers.render_signing_test_page, bound)
+    async def sign_test_page(self, actor: Actor, key: str, binding: BoundCertificate, secret: str) -> Receipt:
+        await self.check_signing_key_usable(actor.account_id, binding.holder, secret, datetime.now(UTC))
+        spec = SignatureSpec(binding.holder, _get_signature_field_name(binding), datetime.now(UTC))
+        page = await run_in_threadpool(self._paperwork.papers.render_signing_test_page, binding)
         signed_page = await run_in_threadpool(self._paperwork.signer.sign, page, spec, secret)
-        return await self.verify_test_page(actor, key, bound, signed_page)
+        return await self.verify_test_page(actor, key, binding, signed_page)
 
-    async def verify_test_page(self, actor: Actor, key: str, bound: BoundCertificate, signed: bytes) -> Receipt:
+    async def verify_test_page(self, actor: Actor, key: str, binding: BoundCertificate, signed_page: bytes) -> Receipt:
         """Verify a signed test page like a decision, and record the test but not the page."""
-        page = await run_in_threadpool(self._paperwork.papers.render_signing_test_page, bound)
-        fingerprint = bound.certificate.fingerprint
-        check = self._paperwork.checker.check_added
-        await run_in_threadpool(check, page, signed, _get_signature_field_name(bound), (fingerprint,))
+        page = await run_in_threadpool(self._paperwork.papers.render_signing_test_page, binding)
+        fingerprint = binding.certificate.fingerprint
+        check_added_signature = self._paperwork.checker.check_added
+        await run_in_threadpool(
+            check_added_signature, page, signed_page, _get_signature_field_name(binding), (fingerprint,)
+        )
         record_test = self._certificates.note_tried
         act_id = build_update_id(actor.account_id, key)
         return await run_in_threadpool(record_test, fingerprint, actor, act_id, datetime.now(UTC))
@@ -312,10 +314,10 @@ class SigningActs:
         if paper is None:
             raise errors.DocumentNotPrepared(title=decision.title)
         with self._paperwork.store.open(paper.sha256) as content:
-            before = content.read()
-        after = self._paperwork.signer.sign(before, spec, secret)
-        name = f"{decision.id}-{spec.field_name.lower()}.pdf"
-        return self._paperwork.store.put(io.BytesIO(after), PDF, name, spec.field_name.lower())
+            unsigned_pdf = content.read()
+        signed_pdf = self._paperwork.signer.sign(unsigned_pdf, spec, secret)
+        file_name = f"{decision.id}-{spec.field_name.lower()}.pdf"
+        return self._paperwork.store.put(io.BytesIO(signed_pdf), PDF, file_name, spec.field_name.lower())
 
     def _check_document_stored(self, document: DocumentReference) -> None:
         if not self._paperwork.store.has(document.sha256):

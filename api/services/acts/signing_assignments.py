@@ -48,24 +48,26 @@ class AssignmentActs:
     def _record_assignment(self, actor: Actor, key: str, request: Assign) -> Receipt:
         _, act_id, now = get_actor_key_and_time(actor, key)
         province_id = self._find_province_id(request, now) if request.province_id is None else request.province_id
-        paper = None
+        paper_assignment = None
         if request.paper:
-            paper = PaperAssignment(request.paper.number, request.paper.decided_on, request.paper.scan)
+            paper_assignment = PaperAssignment(request.paper.number, request.paper.decided_on, request.paper.scan)
 
-        allowed_roles = (Role.RECORDS_CLERK, Role.STANDING_OFFICER) if paper else (Role.CHAIRMAN,)
+        allowed_roles = (Role.RECORDS_CLERK, Role.STANDING_OFFICER) if paper_assignment else (Role.CHAIRMAN,)
         # Look up the account only for an authorised actor, so that others learn nothing.
         if any(actor.scopes(role, now) for role in allowed_roles):
             load_colleague_as_actor(self.database, actor, request.signer_id, now)
-            if request.paper and paper:
-                uploads = [upload for upload in (paper.scan, *request.paper.photos) if upload]
+            if request.paper and paper_assignment:
+                uploads = [upload for upload in (paper_assignment.scan, *request.paper.photos) if upload]
                 if uploads:
-                    paper = replace(paper, scan=self.file_access.combine_uploads_into_scan(actor, uploads).document)
+                    paper_assignment = replace(
+                        paper_assignment, scan=self.file_access.combine_uploads_into_scan(actor, uploads).document
+                    )
 
         assignment_id = derive_id_from_key(act_id, "a")
         if request.valid_from:
             valid_from = request.valid_from
-        elif paper:
-            valid_from = start_of_day(paper.decided_on)
+        elif paper_assignment:
+            valid_from = start_of_day(paper_assignment.decided_on)
         else:
             # A repeated request keeps the start that it was given at first.
             valid_from = self._find_recorded_start(province_id, assignment_id) or now
@@ -78,8 +80,8 @@ class AssignmentActs:
             valid_from=valid_from,
             valid_to=request.valid_to,
         )
-        if paper:
+        if paper_assignment:
             chairmen = self.database.accounts.list_role_holders({Role.CHAIRMAN}, province_id, now)
             chairman_id = next((account.id for account, _ in chairmen), "")
-            assignment = replace(assignment, chairman_id=chairman_id, paper=paper)
+            assignment = replace(assignment, chairman_id=chairman_id, paper=paper_assignment)
         return self.database.accounts.record_signing_assignment(assignment, actor, act_id, now)

@@ -22,24 +22,28 @@ def add_sitting_facts(database: Database, sitting: Sitting, request: SittingVote
     vote count as still on the agenda.
     """
     queries = database.case_queries
-    cases_by_id = queries.find_nominations_by_id(sitting.numbers)
+    cases_by_id = queries.find_nominations_by_id(sitting.numbers)  # the agenda's numbers, by nomination id
     nominations = _list_cases_on_agenda(sitting, cases_by_id)
 
     if isinstance(request, EnterPaperCount | ConfirmPaperCount) and nominations:
-        entries = queries.map_entries_by_chain([case.chain for case in nominations], VOTE_ORDER_TAGS)
-        earliest_day = max(find_earliest_council_day(case, entries.get(case.chain, ())) for case in nominations)
+        entries_by_chain = queries.map_entries_by_chain([case.chain for case in nominations], VOTE_ORDER_TAGS)
+        earliest_day = max(
+            find_earliest_council_day(case, entries_by_chain.get(case.chain, ())) for case in nominations
+        )
         request = replace(request, earliest=start_of_day(earliest_day.day), earliest_cause=earliest_day.cause)
 
     if isinstance(request, EnterPaperCount):
         withdrawn_items = list_items_withdrawn_after(sitting, cases_by_id.values(), request.held_at)
         request = replace(request, withdrawn_items=withdrawn_items)
-        listed_ids = {row.nomination_id for row in request.votes}
-        sitting = with_items_restored(sitting, [item for item in withdrawn_items if item.nomination_id in listed_ids])
+        counted_case_ids = {candidate_votes.nomination_id for candidate_votes in request.votes}
+        sitting = with_items_restored(
+            sitting, [item for item in withdrawn_items if item.nomination_id in counted_case_ids]
+        )
     elif isinstance(request, ConfirmPaperCount):
         sitting = with_items_restored(sitting, sitting.items_at_paper_vote)
 
-    places_left = database.allowances.count_places_for_council(_list_cases_on_agenda(sitting, cases_by_id))
-    return replace(request, places_left=places_left)
+    quota_places_left = database.allowances.count_places_for_council(_list_cases_on_agenda(sitting, cases_by_id))
+    return replace(request, places_left=quota_places_left)
 
 
 def _list_cases_on_agenda(sitting: Sitting, cases_by_id: Mapping[str, Nomination]) -> list[Nomination]:

@@ -8,37 +8,37 @@ from suyton.domain.record import requests
 from suyton.domain.record.linking import RecordDetails
 
 
-def perform_record_act(records: SqlSubjectRecords, subject_id: str, key: str, request: requests.OnRecord) -> Receipt:
+def perform_record_act(records: SqlSubjectRecords, record_id: str, key: str, request: requests.OnRecord) -> Receipt:
     actor, act_id, now = get_actor_key_and_time(request.actor, key)
     match request:
-        case requests.DeclareFact(_, content, evidence, source):
+        case requests.DeclareFact(_, fact, evidence, source_event):
             fact_id = derive_fact_id(act_id)
-            return records.declare(subject_id, fact_id, content, evidence, actor, act_id, now, source)
+            return records.declare(record_id, fact_id, fact, evidence, actor, act_id, now, source_event)
         case requests.ConfirmFact():
-            return records.confirm(subject_id, request.fact_id, actor, act_id, now)
+            return records.confirm(record_id, request.fact_id, actor, act_id, now)
         case requests.StrikeFact():
-            return records.strike(subject_id, request.fact_id, request.reason, actor, act_id, now)
+            return records.strike(record_id, request.fact_id, request.reason, actor, act_id, now)
         case requests.CloseYear():
-            return records.close_year(subject_id, request.year, actor, act_id, now)
-    return _perform_act_on_identity(records, subject_id, key, request)
+            return records.close_year(record_id, request.year, actor, act_id, now)
+    return _perform_act_on_identity(records, record_id, key, request)
 
 
 def _perform_act_on_identity(
-    records: SqlSubjectRecords, subject_id: str, key: str, request: requests.OnRecord
+    records: SqlSubjectRecords, record_id: str, key: str, request: requests.OnRecord
 ) -> Receipt:
     actor, act_id, now = get_actor_key_and_time(request.actor, key)
     match request:
         case requests.CarryRecord():
-            return records.carry(subject_id, request.unit_id, actor, act_id, now)
+            return records.carry(record_id, request.unit_id, actor, act_id, now)
         case requests.JoinRecords():
-            return records.join(subject_id, request.earlier_id, request.reason, actor, act_id, now)
+            return records.join(record_id, request.earlier_id, request.reason, actor, act_id, now)
         case requests.CorrectRecordDetails(_, workplace, birth, staff_number):
             details = RecordDetails(workplace, birth, staff_number)
-            return records.correct_details(subject_id, details, actor, act_id, now)
+            return records.correct_details(record_id, details, actor, act_id, now)
         case requests.PartRecords():
-            return records.part(subject_id, request.reason, actor, act_id, now)
+            return records.part(record_id, request.reason, actor, act_id, now)
         case requests.RecordLeaving():
-            return records.record_leaving(subject_id, request.year, actor, act_id, now)
+            return records.record_leaving(record_id, request.year, actor, act_id, now)
         case requests.TakeBackLeaving():
-            return records.take_back_leaving(subject_id, actor, act_id, now)
+            return records.take_back_leaving(record_id, actor, act_id, now)
     raise TypeError(type(request))

@@ -49,9 +49,9 @@ class BulkActRunner:
         async def act_on_case_and_save_result(case_id: str) -> None:
             nonlocal bulk_act
             async with slots:
-                refusal = await run_act_catching_refusal(partial(action, case_id, f"{bulk_act.id}:{case_id}"))
+                error = await run_act_catching_refusal(partial(action, case_id, f"{bulk_act.id}:{case_id}"))
             async with write_lock:
-                bulk_act = bulk_act.with_case_result(case_id, refusal, datetime.now(UTC))
+                bulk_act = bulk_act.with_case_result(case_id, error, datetime.now(UTC))
                 await run_in_threadpool(self._store.save_bulk_act_progress, bulk_act)
 
         exceptions = await asyncio.gather(*map(act_on_case_and_save_result, bulk_act.case_ids), return_exceptions=True)

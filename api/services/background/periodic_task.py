@@ -34,24 +34,24 @@ class PeriodicTask(ABC):
     """The delay after a failed run; None means ``pause_seconds``."""
 
     def __init__(self) -> None:
-        self._nudged = asyncio.Event()
+        self._run_requested = asyncio.Event()
 
     @abstractmethod
     async def run_once(self) -> object:
         """Run the task once."""
 
     def trigger_run_now(self) -> None:
-        self._nudged.set()
+        self._run_requested.set()
 
     async def run(self) -> None:
         """Run the task repeatedly until cancelled, logging and retrying failures."""
         while True:
-            self._nudged.clear()
+            self._run_requested.clear()
             with log_and_survive_failure(self.name):
                 await self.run_once()
                 with suppress(TimeoutError):
                     async with asyncio.timeout(self.pause_seconds):
-                        await self._nudged.wait()
+                        await self._run_requested.wait()
                 continue
             await asyncio.sleep(self.retry_seconds or self.pause_seconds)
 
@@ -70,7 +70,7 @@ class RunningTasks:
 
     async def finish_or_cancel_all(self) -> None:
         if self._running:
-            _, slow = await asyncio.wait(self._running, timeout=SHUTDOWN_WAIT_SECONDS)
-            for task in slow:
+            _, unfinished_tasks = await asyncio.wait(self._running, timeout=SHUTDOWN_WAIT_SECONDS)
+            for task in unfinished_tasks:
                 task.cancel()
-            await asyncio.gather(*slow, return_exceptions=True)
+            await asyncio.gather(*unfinished_tasks, return_exceptions=True)

@@ -29,12 +29,12 @@ class RevocationRefresher(PeriodicTask):
         super().trigger_run_now()
 
     async def run_once(self) -> None:
-        everything = self._is_everything_due
+        is_everything_due = self._is_everything_due
         self._is_everything_due = False
         await run_in_threadpool(self._remember_revocations)
-        if provinces := await run_in_threadpool(self._database.revocations.list_fetching_provinces):
-            files = await run_in_threadpool(self._load_unexpired_certificates, provinces)
-            await self._fetcher.refresh_revocation_data(files, everything=everything)
+        if province_ids := await run_in_threadpool(self._database.revocations.list_fetching_provinces):
+            certificate_files = await run_in_threadpool(self._load_unexpired_certificates, province_ids)
+            await self._fetcher.refresh_revocation_data(certificate_files, everything=is_everything_due)
 
     def _remember_revocations(self) -> None:
         """Store the known revocations, even if fetching is off: the operator may overwrite a CRL file at any time."""

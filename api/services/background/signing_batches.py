@@ -96,8 +96,8 @@ class BatchSigner:
 
     async def _record_result(self, batch: SigningBatch, decision_id: str, error: DomainError | None) -> SigningBatch:
         if error:
-            refusal = await run_in_threadpool(self._redact_refusal, batch, decision_id, error)
-            batch = mark_decision_failed_in_batch(batch, decision_id, refusal, datetime.now(UTC))
+            redacted_error = await run_in_threadpool(self._redact_refusal, batch, decision_id, error)
+            batch = mark_decision_failed_in_batch(batch, decision_id, redacted_error, datetime.now(UTC))
         else:
             batch = mark_decision_done_in_batch(batch, decision_id, datetime.now(UTC))
 

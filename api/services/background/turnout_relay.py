@@ -47,11 +47,11 @@ class TurnoutRelay(PeriodicTask):
 
     async def _signal_workflow(self, update: TurnoutUpdate) -> None:
         turnout = update.turnout
-        cast = VotesCast(turnout.ballot_id, turnout.cast, turnout.roll)
+        votes_cast = VotesCast(turnout.ballot_id, turnout.cast, turnout.roll)
         signal = (
             SittingWorkflow.votes_cast if update.workflow_id.startswith("sitting:") else BlocRoundWorkflow.votes_cast
         )
-        if not await send_signal(self._client, update.workflow_id, signal, cast):
+        if not await send_signal(self._client, update.workflow_id, signal, votes_cast):
             # Restart a lost workflow, which reads the turnout itself. A finished one needs no
             # signal.
             await self._restart_workflow(update.workflow_id)

@@ -60,9 +60,10 @@ def _build_word_draft_content(sources: PaperSources, decision: Decision) -> Cont
     if decision.stage is DecisionStage.IN_SIGNING:
         decision = fill_in_names_and_prizes(sources, decision, rulebook, datetime.now(UTC))
         sources.record_draft_download(decision)
-    office = sources.office_of(decision.province_id)
+    issuing_office = sources.issuing_offices(decision.province_id)
     day = to_local_date(decision.stage_since)
-    return build_decision_content(decision, office, rulebook, day)[1]
+    _kind, content = build_decision_content(decision, issuing_office, rulebook, day)
+    return content
 
 
 class DecisionPaper(StrEnum):
@@ -105,7 +106,7 @@ def list_renderable_decision_papers(sources: PaperSources, decision: Decision) -
     if not apply_later_amendments(sources, decision).current_recipients:
         return ()
 
-    is_flag = decision.award_id in sources.office_of(decision.province_id).flags
+    is_flag = decision.award_id in sources.issuing_offices(decision.province_id).flags
     excluded_papers = {*DRAFT_PAPERS}
     excluded_papers |= _CERTIFICATES if is_flag else {DecisionPaper.FLAG_ORDER_SHEET}
     if not decision.total_vnd or decision.kind is DecisionKind.CORRECT:
@@ -143,7 +144,9 @@ def list_papers_for_reader(sources: PaperSources, decision: Decision, reader: Re
 
 
 def _get_allowed_signing_methods(sources: PaperSources, draft: Decision) -> AllowedSigningMethods:
-    return sources.office_of.get_document_settings(draft.province_id).signing.get_allowed_methods(draft.stage_since)
+    return sources.issuing_offices.get_document_settings(draft.province_id).signing.get_allowed_methods(
+        draft.stage_since
+    )
 
 
 def list_result_notices(visibility: Visibility, nomination: Nomination) -> tuple[NoticePaper, ...]:
@@ -171,17 +174,17 @@ def render_decision_pdf(
         is_printed = paper is DecisionPaper.PRINTED_DRAFT
         return _render_draft_pdf(sources, decision, is_printed=is_printed, is_download=is_download)
 
-    office = sources.office_of(decision.province_id)
+    issuing_office = sources.issuing_offices(decision.province_id)
     rulebook = get_decision_rulebook(sources, decision)
     grant = apply_later_amendments(sources, decision)
     decided_on = get_decision_date(grant)
     if paper is DecisionPaper.FLAG_ORDER_SHEET:
-        content = build_flag_order_sheet(grant, office, rulebook, decided_on)
+        content = build_flag_order_sheet(grant, issuing_office, rulebook, decided_on)
     elif paper is DecisionPaper.MONEY_TABLE:
-        content = build_prize_money_table(grant, office, rulebook, get_signing_date(grant), decided_on)
+        content = build_prize_money_table(grant, issuing_office, rulebook, get_signing_date(grant), decided_on)
     else:
         content = build_certificate_pages(
-            grant, office, rulebook, decided_on, verification_url=sources.get_verification_url(grant)
+            grant, issuing_office, rulebook, decided_on, verification_url=sources.get_verification_url(grant)
         )
     content = {**content, **_cite_later_decisions(sources, grant.id)}
     return sources.render_pdf(DocumentKind(paper.value), content, decision.stage_since, decision_id)
@@ -189,14 +192,14 @@ def render_decision_pdf(
 
 def _cite_later_decisions(sources: PaperSources, grant_id: str, nomination_id: str = "") -> Content:
     """Build the fields with the numbers of the decisions that changed a grant, or only one of its recipients."""
-    numbers: dict[DecisionKind, list[str]] = {DecisionKind.CORRECT: [], DecisionKind.CANCEL: []}
+    numbers_by_kind: dict[DecisionKind, list[str]] = {DecisionKind.CORRECT: [], DecisionKind.CANCEL: []}
     for change in sources.case_queries.list_decision_changes(grant_id):
         is_relevant = not nomination_id or any(
             recipient.nomination_id == nomination_id for recipient in change.current_recipients
         )
         if is_relevant and change.stage is DecisionStage.ISSUED:
-            numbers[change.kind].append(change.number)
-    return {"corrected_by": numbers[DecisionKind.CORRECT], "cancelled_by": numbers[DecisionKind.CANCEL]}
+            numbers_by_kind[change.kind].append(change.number)
+    return {"corrected_by": numbers_by_kind[DecisionKind.CORRECT], "cancelled_by": numbers_by_kind[DecisionKind.CANCEL]}
 
 
 def render_unsent_decision_pdf(sources: PaperSources, decision: Decision) -> bytes:
@@ -215,8 +218,8 @@ def _render_draft_pdf(
     amended_id = decision.refers_to
     amended_decision = sources.case_queries.get_decision(amended_id) if amended_id else None
     was_sent_back = decision.stage is DecisionStage.SENT_BACK
-    at = decision.stage_since if was_sent_back else datetime.now(UTC)
-    draft = fill_in_names_and_prizes(sources, decision, rulebook, at)
+    as_of = decision.stage_since if was_sent_back else datetime.now(UTC)
+    draft = fill_in_names_and_prizes(sources, decision, rulebook, as_of)
 
     if is_printed:
         draft = replace(draft, print_version=sources.record_draft_download(draft, shows_version=True))
@@ -224,15 +227,15 @@ def _render_draft_pdf(
         sources.record_draft_download(draft)
 
     amended_decision_date = get_decision_date(amended_decision) if amended_decision else None
-    pdf = sources.papers.prepare(draft, rulebook, amended_decision_date, decision.stage_since)
+    pdf = sources.decision_renderer.prepare(draft, rulebook, amended_decision_date, decision.stage_since)
     if is_printed:
-        pdf = sources.papers.fill(draft, pdf)
+        pdf = sources.decision_renderer.fill(draft, pdf)
     return RenderedFile(pdf, PDF, f"{FILE_NAMES[DOCUMENT_KINDS[decision.kind]]}-{decision.id}.pdf")
 
 
 def fill_in_names_and_prizes(sources: PaperSources, decision: Decision, rulebook: Rulebook, at: datetime) -> Decision:
     priced_draft = with_calculated_prizes(sync_draft_with_amended_award(sources.case_queries, decision), rulebook, at)
-    named_draft = with_recipients(priced_draft, sources.names_on(priced_draft, at))
+    named_draft = with_recipients(priced_draft, sources.list_recipients_on(priced_draft, at))
     return replace(named_draft, signer_name=sources.find_signer_name(decision))
 
 
@@ -244,8 +247,8 @@ def sync_draft_with_amended_award(queries: CaseQueries, decision: Decision) -> D
     if not decision.refers_to or decision.stage is not DecisionStage.IN_SIGNING:
         return decision
     grant = queries.get_decision(decision.refers_to)
-    current = sync_change_with_grant(decision, grant, queries.list_decision_changes(grant.id))
-    return decision if current == decision else replace(current, paper=None)
+    synced_draft = sync_change_with_grant(decision, grant, queries.list_decision_changes(grant.id))
+    return decision if synced_draft == decision else replace(synced_draft, paper=None)
 
 
 def render_result_notice(
@@ -266,17 +269,17 @@ def _build_award_notice(sources: PaperSources, nomination: Nomination) -> Conten
     if not recipients:
         raise DocumentUnavailable(paper=NoticePaper.NOTICE_OF_AWARD.value)
 
-    office = sources.office_of(decision.province_id)
+    issuing_office = sources.issuing_offices(decision.province_id)
     award = sources.rulebooks.of(nomination).award(nomination.award_id)
     if nomination.is_decided_above and nomination.decided_at:
         # Our decision is only the forwarding letter: cite the higher authority's number and date.
         higher_decision = replace(decision, number=nomination.decision_number)
         day = to_local_date(nomination.decided_at)
-        return build_award_notice(higher_decision, recipients[0], office, award, day)
+        return build_award_notice(higher_decision, recipients[0], issuing_office, award, day)
 
     url = sources.get_verification_url(decision)
     notice = build_award_notice(
-        decision, recipients[0], office, award, get_decision_date(decision), verification_url=url
+        decision, recipients[0], issuing_office, award, get_decision_date(decision), verification_url=url
     )
     return {**notice, **_cite_later_decisions(sources, decision.id, nomination.id)}
 
@@ -293,49 +296,52 @@ def _build_non_award_notice(sources: PaperSources, nomination: Nomination) -> Co
 
 
 def _find_rejecting_vote_count(sources: PaperSources, nomination: Nomination) -> LineMinutes | None:
-    lines: tuple[LineMinutes, ...] = ()
+    candidate_tallies: tuple[LineMinutes, ...] = ()
     if nomination.stage is NominationStage.NOT_RECOMMENDED and nomination.sitting_id:
-        lines = build_sitting_minutes(sources.case_queries.get_sitting(nomination.sitting_id)).lines
+        candidate_tallies = build_sitting_minutes(sources.case_queries.get_sitting(nomination.sitting_id)).lines
     elif nomination.stage is NominationStage.NOT_ACCLAIMED and nomination.round_id:
         round_ = sources.case_queries.get_round(nomination.round_id)
         minutes = build_round_minutes(round_, find_rulebook(sources.rulebooks, round_))
-        lines = minutes.lines if minutes else ()
-    return next((line for line in lines if line.nomination_id == nomination.id), None)
+        candidate_tallies = minutes.lines if minutes else ()
+    return next(
+        (candidate_tally for candidate_tally in candidate_tallies if candidate_tally.nomination_id == nomination.id),
+        None,
+    )
 
 
 def add_expected_prizes(sources: PaperSources, decisions: Iterable[Decision], at: datetime) -> tuple[Decision, ...]:
     """Give each draft its prize money as of `at`, dropping a prepared PDF that shows other amounts."""
     synced_decisions = tuple(sync_draft_with_amended_award(sources.case_queries, decision) for decision in decisions)
     drafts = [decision for decision in synced_decisions if decision.stage is DecisionStage.IN_SIGNING]
-    rulebooks = load_decision_rulebooks(sources.case_queries, sources.rulebooks, drafts)
+    rulebooks_by_draft_id = load_decision_rulebooks(sources.case_queries, sources.rulebooks, drafts)
 
     def add_prize_money(decision: Decision) -> Decision:
-        if decision.id in rulebooks:
+        if decision.id in rulebooks_by_draft_id:
             with suppress(PrizeUncertain):  # the signer gets this error when preparing it
-                priced_draft = with_calculated_prizes(decision, rulebooks[decision.id], at)
+                priced_draft = with_calculated_prizes(decision, rulebooks_by_draft_id[decision.id], at)
                 return priced_draft if has_same_prizes(decision, priced_draft) else replace(priced_draft, paper=None)
         return decision
 
     priced_decisions = tuple(map(add_prize_money, synced_decisions))
-    title_drafts = {
+    title_drafts_by_id = {
         decision.id: decision
         for decision in priced_decisions
         if decision.is_title and decision.stage is DecisionStage.IN_SIGNING
     }
-    deductions = sources.case_queries.map_prize_deductions(title_drafts.values(), at)
+    deductions = sources.case_queries.map_prize_deductions(title_drafts_by_id.values(), at)
 
     return tuple(
-        deduct_other_title_prizes(decision, deductions) if decision.id in title_drafts else decision
+        deduct_other_title_prizes(decision, deductions) if decision.id in title_drafts_by_id else decision
         for decision in priced_decisions
     )
 
 
 def add_expected_names_and_prizes(sources: PaperSources, decision: Decision, at: datetime) -> Decision:
     """Give a draft the words and prizes that a signature at `at` would print."""
-    (priced,) = add_expected_prizes(sources, [decision], at)
-    if priced.stage is not DecisionStage.IN_SIGNING:
-        return priced
-    return with_recipients(priced, sources.names_on(priced, at))
+    (priced_decision,) = add_expected_prizes(sources, [decision], at)
+    if priced_decision.stage is not DecisionStage.IN_SIGNING:
+        return priced_decision
+    return with_recipients(priced_decision, sources.list_recipients_on(priced_decision, at))
 
 
 def get_decision_rulebook(sources: PaperSources, decision: Decision) -> Rulebook:

@@ -84,21 +84,22 @@ class PaperSources:
     subject_records: SubjectRecords
     rulebooks: Rulebooks
     renderer: TypstRenderer
-    papers: DecisionPapers
+    decision_renderer: DecisionPapers
     """Renders a decision for signature."""
-    drafts: WordDraftRenderer
-    office_of: IssuingOffices
+    word_renderer: WordDraftRenderer
+    issuing_offices: IssuingOffices
+    """Called with a province's id, returns the letterhead and the other details that its papers print."""
     store: DocumentStore
     """Holds the provinces' own templates."""
     wording: Wording
-    names_on: Callable[[Decision, datetime], tuple[Recipient, ...]]
+    list_recipients_on: Callable[[Decision, datetime], tuple[Recipient, ...]]
     """Returns a decision's recipients with their names on a given day."""
     accounts: Accounts
     public_url: str = ""
     """Base URL at which the public verifies papers."""
     prints: PaperEntries | None = None
     """Records downloaded drafts and gives each its print version."""
-    readers: UserDataStore | None = None
+    discipline_read_log: UserDataStore | None = None
     """Records who read a disciplinary measure."""
     find_signer_name: Callable[[Decision], str] = field(default_factory=lambda: attrgetter("signer_name"))
     """Returns the name that a draft's signer has now."""
@@ -118,7 +119,7 @@ class PaperSources:
     def get_issuing_office(self, case: Nomination | BlocRound, at: datetime | None = None) -> IssuingOffice:
         """Return the office as it was at `at`, by default at the case's last stage change."""
         day = to_local_date(at or case.stage_since)
-        return self.office_of(self.case_queries.get_province(case.province_id, day).id)
+        return self.issuing_offices(self.case_queries.get_province(case.province_id, day).id)
 
     def get_vietnamese_label(self, vocabulary: str, code: str, /) -> str:
         return self.wording.get_label("vi", vocabulary, code)
@@ -134,20 +135,20 @@ class PaperSources:
                 rules_by_award_id[award.id] = award
         return rules_by_award_id | {award.id: award for award in self.rulebooks.of(case).awards}
 
-    def render_pdf(self, kind: DocumentKind, content: Content, at: datetime, subject: str) -> RenderedFile:
+    def render_pdf(self, kind: DocumentKind, content: Content, at: datetime, case_id: str) -> RenderedFile:
         """Render a PDF dated `at`, which must be the time of the case's state, not of the request."""
         rendering = self.renderer.render(kind, content, at)
-        return RenderedFile(rendering.pdf, PDF, f"{FILE_NAMES[kind]}-{subject}.pdf")
+        return RenderedFile(rendering.pdf, PDF, f"{FILE_NAMES[kind]}-{case_id}.pdf")
 
-    def render_docx(self, kind: DocumentKind, content: Content, province_id: str, subject: str) -> RenderedFile:
+    def render_docx(self, kind: DocumentKind, content: Content, province_id: str, case_id: str) -> RenderedFile:
         """Render a Word draft, from the province's own template if it has one."""
-        docx = self.drafts.render_draft(kind, content, self.read_province_template(kind, province_id))
-        return RenderedFile(docx, DOCX, f"{FILE_NAMES[kind]}-{subject}.docx")
+        docx = self.word_renderer.render_draft(kind, content, self.read_province_template(kind, province_id))
+        return RenderedFile(docx, DOCX, f"{FILE_NAMES[kind]}-{case_id}.docx")
 
     def read_province_template(self, kind: DocumentKind, province_id: str) -> bytes:
         """Return the province's own Word template, or empty bytes if it has uploaded none."""
-        own_template = self.office_of.get_document_settings(province_id).templates.get(kind)
-        return self.read_uploaded_template(own_template) if own_template else b""
+        province_template = self.issuing_offices.get_document_settings(province_id).templates.get(kind)
+        return self.read_uploaded_template(province_template) if province_template else b""
 
     def read_uploaded_template(self, template: DocumentReference) -> bytes:
         with self.store.open(template.sha256) as content:
@@ -161,6 +162,6 @@ class Ending(StrEnum):
     PDF = "pdf"
 
 
-def check_paper_available(paper: StrEnum, available: tuple[StrEnum, ...]) -> None:
-    if paper not in available:
+def check_paper_available(paper: StrEnum, available_papers: tuple[StrEnum, ...]) -> None:
+    if paper not in available_papers:
         raise DocumentUnavailable(paper=paper.value)

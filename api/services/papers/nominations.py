@@ -40,8 +40,8 @@ def render_nomination_pdf(
     nomination = get_visible_nomination(sources.case_queries, reader.visibility, nomination_id)
     check_paper_available(paper, list_nomination_paper_kinds(reader.visibility, nomination))
     content = _build_nomination_content(sources, nomination, paper, reader)
-    at = get_proposal_time(nomination)
-    return sources.render_pdf(DocumentKind(paper.value), content, at, nomination_id)
+    proposed_at = get_proposal_time(nomination)
+    return sources.render_pdf(DocumentKind(paper.value), content, proposed_at, nomination_id)
 
 
 def render_paper_for_draft_nomination(
@@ -65,9 +65,9 @@ def _build_nomination_content(
 
     unit, parent_name = _load_unit_and_parent_name(sources, nomination, nomination.unit_id)
     award = sources.rulebooks.of(nomination).award(nomination.award_id)
-    office = sources.get_issuing_office(nomination, get_proposal_time(nomination))
+    issuing_office = sources.get_issuing_office(nomination, get_proposal_time(nomination))
     return build_submission_letter(
-        nomination, unit, award, office, sources.get_vietnamese_label, parent_name=parent_name
+        nomination, unit, award, issuing_office, sources.get_vietnamese_label, parent_name=parent_name
     )
 
 
@@ -94,8 +94,8 @@ def _build_achievement_report_data(sources: PaperSources, nomination: Nomination
     # A unit revising a returned report needs the facts recorded since it proposed.
     facts_until = None if nomination.stage is NominationStage.RETURNED else proposed_at
     record = read_nominee_record(sources.subject_records, nomination, reader.visibility, facts_until)
-    if record.disciplines and sources.readers:
-        sources.readers.log_discipline_read(record.subject_id, record.unit_id, reader.actor, reader.at)
+    if record.disciplines and sources.discipline_read_log:
+        sources.discipline_read_log.log_discipline_read(record.subject_id, record.unit_id, reader.actor, reader.at)
 
     awarded_cases = sources.case_queries.find_nominations_by_id(honour.nomination_id for honour in record.honours)
     unit, parent_name = _load_unit_and_parent_name(sources, nomination, nomination.home_unit_id or nomination.unit_id)
@@ -116,13 +116,13 @@ def _load_unit_and_parent_name(sources: PaperSources, nomination: Nomination, un
     """Return a unit and its parent's name as they were at the proposal; omit the short name if it was renamed since."""
     day = to_local_date(get_proposal_time(nomination))
     units = sources.case_queries.get_unit_histories()
-    history = units.get_history(unit_id)
-    name = nomination.unit_name if unit_id == nomination.unit_id else history.name_on(day)
+    unit_history = units.get_history(unit_id)
+    name_at_proposal = nomination.unit_name if unit_id == nomination.unit_id else unit_history.name_on(day)
 
     unit = sources.case_queries.get_unit(unit_id)
-    if unit.name != name:
-        unit = replace(unit, name=name, short_name="")
-    parent_name = units.get_history(history.parent_id).name_on(day) if history.parent_id else ""
+    if unit.name != name_at_proposal:
+        unit = replace(unit, name=name_at_proposal, short_name="")
+    parent_name = units.get_history(unit_history.parent_id).name_on(day) if unit_history.parent_id else ""
     return unit, parent_name
 
 
@@ -131,8 +131,8 @@ def _find_unit_score(sources: PaperSources, nomination: Nomination) -> UnitScore
     if not nomination.round_id or nomination.subject_id:
         return None
     round_ = sources.case_queries.get_round(nomination.round_id)
-    line = round_.find_line(nomination.unit_id)
-    return None if line is None or line.self_score is None else UnitScore(line, round_.table)
+    unit_score = round_.find_line(nomination.unit_id)
+    return None if unit_score is None or unit_score.self_score is None else UnitScore(unit_score, round_.table)
 
 
 def render_nomination_docx(

@@ -66,11 +66,11 @@ def list_sitting_paper_kinds(sitting: Sitting) -> tuple[SittingPaper, ...]:
     if sitting.stage is SittingStage.VOTING:
         return ()
 
-    lines = sitting.tally.lines if sitting.tally else ()
+    candidate_tallies = sitting.tally.lines if sitting.tally else ()
     papers = [SittingPaper.VOTE_COUNT_RECORD] if sitting.tally else []
     if sitting.stage is SittingStage.CONCLUDED:
         papers.insert(0, SittingPaper.COUNCIL_MINUTES)
-        if any(line.result is LineResult.CARRIED for line in lines):
+        if any(candidate_tally.result is LineResult.CARRIED for candidate_tally in candidate_tallies):
             papers.append(SittingPaper.SUBMISSION_TO_CHAIRMAN)
 
     if not _has_printed_minutes(sitting):
@@ -90,29 +90,39 @@ def render_round_pdf(sources: PaperSources, round_id: str, paper: RoundPaper, vi
     round_ = get_visible_round(sources.case_queries, visibility, round_id)
     check_paper_available(paper, list_round_paper_kinds(round_))
 
-    cases = sources.case_queries.find_nominations_by_id(candidate.nomination_id for candidate in round_.slate)
-    office = sources.get_issuing_office(round_)
-    award_names = sources.get_award_names_by_case(cases.values())
+    cases_by_id = sources.case_queries.find_nominations_by_id(candidate.nomination_id for candidate in round_.slate)
+    issuing_office = sources.get_issuing_office(round_)
+    award_names_by_case_id = sources.get_award_names_by_case(cases_by_id.values())
     counted_at = _get_ballot_count_time(sources, round_)
     units = sources.case_queries.get_unit_histories()
     round_ = with_member_names(round_, units, to_local_date(counted_at))
     rulebook = find_rulebook(sources.rulebooks, round_)
     for candidate in round_.slate:
-        if candidate.nomination_id not in award_names:  # a row of the minutes whose dossier has not come
-            award_names[candidate.nomination_id] = format_award_name(
+        if candidate.nomination_id not in award_names_by_case_id:  # a row of the minutes whose dossier has not come
+            award_names_by_case_id[candidate.nomination_id] = format_award_name(
                 sources.rulebooks.of(round_).award(candidate.award_id)
             )
 
     if paper is RoundPaper.VOTE_COUNT_RECORD:
-        content = build_round_vote_record(round_, counted_at, office, award_names, rulebook)
+        content = build_round_vote_record(round_, counted_at, issuing_office, award_names_by_case_id, rulebook)
     else:
-        names_by_unit_id = {line.unit_id: line.unit_name for line in round_.scores}
-        non_voters = {}
-        for view in sources.case_queries.list_ballot_views(round_.chain):
-            non_voters[view.ballot.id] = [names_by_unit_id.get(voter.id, voter.name) for voter in view.turnout.awaited]
+        names_by_unit_id = {unit_score.unit_id: unit_score.unit_name for unit_score in round_.scores}
+        non_voter_names_by_ballot_id = {}
+        for ballot_view in sources.case_queries.list_ballot_views(round_.chain):
+            non_voter_names_by_ballot_id[ballot_view.ballot.id] = [
+                names_by_unit_id.get(voter.id, voter.name) for voter in ballot_view.turnout.awaited
+            ]
         entries = [sealed_entry.entry for sealed_entry in sources.case_queries.list_chain_entries(round_.chain)]
         content = build_bloc_minutes(
-            round_, counted_at, non_voters, office, award_names, rulebook, entries, units, [*cases.values()]
+            round_,
+            counted_at,
+            non_voter_names_by_ballot_id,
+            issuing_office,
+            award_names_by_case_id,
+            rulebook,
+            entries,
+            units,
+            [*cases_by_id.values()],
         )
     return sources.render_pdf(DocumentKind(paper.value), content, round_.stage_since, round_id)
 
@@ -123,26 +133,36 @@ def render_sitting_pdf(
     sitting = get_visible_sitting(sources.case_queries, visibility, sitting_id)
     check_paper_available(paper, list_sitting_paper_kinds(sitting))
 
-    items = [*sitting.agenda, *(set_aside_item.item for set_aside_item in sitting.set_aside)]
-    cases = sources.case_queries.find_nominations_by_id(item.nomination_id for item in items)
-    office = sources.office_of(sitting.province_id)
-    award_names = sources.get_award_names_by_case(cases.values())
-    award_labels = {case.id: f"{award_names[case.id]} {format_occasion(case)}" for case in cases.values()}
+    agenda_items = [*sitting.agenda, *(set_aside_item.item for set_aside_item in sitting.set_aside)]
+    cases_by_id = sources.case_queries.find_nominations_by_id(item.nomination_id for item in agenda_items)
+    issuing_office = sources.issuing_offices(sitting.province_id)
+    award_names_by_case_id = sources.get_award_names_by_case(cases_by_id.values())
+    award_labels_by_case_id = {
+        case.id: f"{award_names_by_case_id[case.id]} {format_occasion(case)}" for case in cases_by_id.values()
+    }
     timeline = load_sitting_timeline(sources.case_queries, sitting)
 
     if paper is SittingPaper.COUNCIL_MINUTES:
         opened_at = timeline.opened_at or sitting.stage_since
-        holders = sources.accounts.list_role_holders({Role.COUNCIL_SECRETARY}, sitting.council_id, opened_at)
-        secretaries = {account.id: account.name for account, _ in holders}
+        secretary_appointments = sources.accounts.list_role_holders(
+            {Role.COUNCIL_SECRETARY}, sitting.council_id, opened_at
+        )
+        secretary_names_by_id = {account.id: account.name for account, _ in secretary_appointments}
         counted_at = timeline.ballots[-1].counted_at if timeline.ballots and timeline.opened_at else opened_at
-        departed_ids = _load_member_ids(sources, sitting, opened_at) - _load_member_ids(sources, sitting, counted_at)
-        content = build_council_minutes(sitting, office, award_labels, timeline, secretaries, departed_ids)
+        departed_member_ids = _load_member_ids(sources, sitting, opened_at) - _load_member_ids(
+            sources, sitting, counted_at
+        )
+        content = build_council_minutes(
+            sitting, issuing_office, award_labels_by_case_id, timeline, secretary_names_by_id, departed_member_ids
+        )
     elif paper is SittingPaper.VOTE_COUNT_RECORD:
         content = build_sitting_vote_record(
-            sitting, _get_ballot_count_time(sources, sitting), office, award_labels, timeline
+            sitting, _get_ballot_count_time(sources, sitting), issuing_office, award_labels_by_case_id, timeline
         )
     else:
-        content = build_submission_to_chairman(sitting, cases, office, award_labels, sources.get_vietnamese_label)
+        content = build_submission_to_chairman(
+            sitting, cases_by_id, issuing_office, award_labels_by_case_id, sources.get_vietnamese_label
+        )
     return sources.render_pdf(DocumentKind(paper.value), content, sitting.stage_since, sitting_id)
 
 

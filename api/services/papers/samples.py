@@ -37,21 +37,21 @@ class BasisShown:
     confirmed: bool
 
 
-def get_word_template(sources: PaperSources, draft: DraftPaper, province_id: str = "") -> RenderedFile:
+def get_word_template(sources: PaperSources, draft_kind: DraftPaper, province_id: str = "") -> RenderedFile:
     """Return the province's own Word template if there is one, else the built-in one."""
-    kind = DocumentKind(draft.value)
-    own_template = sources.read_province_template(kind, province_id) if province_id else b""
+    kind = DocumentKind(draft_kind.value)
+    province_template = sources.read_province_template(kind, province_id) if province_id else b""
     return RenderedFile(
-        own_template or sources.drafts.read_default_template(kind), DOCX, f"mau-{FILE_NAMES[kind]}.docx"
+        province_template or sources.word_renderer.read_default_template(kind), DOCX, f"mau-{FILE_NAMES[kind]}.docx"
     )
 
 
 def list_word_template_placeholders(
-    sources: PaperSources, draft: DraftPaper, language: Language
+    sources: PaperSources, draft_kind: DraftPaper, language: Language
 ) -> tuple[FieldShown, ...]:
     # Derive the fields from a sample draft, so that the list cannot go stale.
-    office = sources.office_of(sources.case_queries.list_provinces()[0].id)
-    sample = _build_sample_paper_content(sources, DocumentKind(draft.value), office, SAMPLE_TIME)
+    issuing_office = sources.issuing_offices(sources.case_queries.list_provinces()[0].id)
+    sample = _build_sample_paper_content(sources, DocumentKind(draft_kind.value), issuing_office, SAMPLE_TIME)
     return tuple(
         FieldShown(
             field.path,
@@ -64,60 +64,60 @@ def list_word_template_placeholders(
 
 
 def list_legal_bases(sources: PaperSources) -> tuple[BasisShown, ...]:
-    offices = [sources.office_of(province.id) for province in sources.case_queries.list_provinces()]
+    offices = [sources.issuing_offices(province.id) for province in sources.case_queries.list_provinces()]
     return tuple(
         BasisShown(
-            province=office.province,
+            province=issuing_office.province,
             text=basis.text,
             valid_from=basis.valid_from,
             valid_to=basis.valid_to,
             source=basis.source,
             confirmed=basis.confirmed,
         )
-        for office in offices
-        for basis in office.legal_bases
+        for issuing_office in offices
+        for basis in issuing_office.legal_bases
     )
 
 
 def render_sample_pdf(sources: PaperSources, province_id: str, kind: DocumentKind, at: datetime) -> RenderedFile:
     check_paper_available(kind, KINDS_WITH_SAMPLES)
-    content = _build_sample_paper_content(sources, kind, sources.office_of(province_id), at)
+    content = _build_sample_paper_content(sources, kind, sources.issuing_offices(province_id), at)
     return sources.render_pdf(kind, content, at, "mau")
 
 
 def render_print_alignment_page(sources: PaperSources, province_id: str, award_id: str, at: datetime) -> RenderedFile:
     rulebook = sources.rulebooks.in_force(province_id).packs()[-1]
-    office = sources.office_of(province_id)
-    content = build_alignment_test_page(office, rulebook, award_id, to_local_date(at))
+    issuing_office = sources.issuing_offices(province_id)
+    content = build_alignment_test_page(issuing_office, rulebook, award_id, to_local_date(at))
     return sources.render_pdf(DocumentKind.CERTIFICATE_OVERPRINT, content, at, "in-thu")
 
 
-def render_sample_docx(sources: PaperSources, province_id: str, draft: DraftPaper, at: datetime) -> RenderedFile:
-    kind = DocumentKind(draft.value)
-    content = _build_sample_paper_content(sources, kind, sources.office_of(province_id), at)
+def render_sample_docx(sources: PaperSources, province_id: str, draft_kind: DraftPaper, at: datetime) -> RenderedFile:
+    kind = DocumentKind(draft_kind.value)
+    content = _build_sample_paper_content(sources, kind, sources.issuing_offices(province_id), at)
     return sources.render_docx(kind, content, province_id, "mau")
 
 
 def render_letterhead_samples(
-    sources: PaperSources, province_id: str, proposed: OwnOffice, at: datetime
+    sources: PaperSources, province_id: str, unsaved_details: OwnOffice, at: datetime
 ) -> dict[DocumentKind, bytes]:
     """Render sample papers with office details that are not saved yet."""
-    office = sources.office_of.get_default_office(province_id).apply_province_overrides(proposed)
+    issuing_office = sources.issuing_offices.get_default_office(province_id).apply_province_overrides(unsaved_details)
     rulebook = sources.rulebooks.packs()[-1]
-    return render_sample_papers(office, sources.renderer, rulebook, at, sources.get_vietnamese_label)
+    return render_sample_papers(issuing_office, sources.renderer, rulebook, at, sources.get_vietnamese_label)
 
 
 def check_word_template(
-    sources: PaperSources, province_id: str, draft: DraftPaper, template: DocumentReference
+    sources: PaperSources, province_id: str, draft_kind: DraftPaper, template: DocumentReference
 ) -> None:
     """Raise TemplateFailed or FileTooComplex unless the template renders with sample data."""
-    kind = DocumentKind(draft.value)
-    content = _build_sample_paper_content(sources, kind, sources.office_of(province_id), SAMPLE_TIME)
-    sources.drafts.render_draft(kind, content, sources.read_uploaded_template(template))
+    kind = DocumentKind(draft_kind.value)
+    content = _build_sample_paper_content(sources, kind, sources.issuing_offices(province_id), SAMPLE_TIME)
+    sources.word_renderer.render_draft(kind, content, sources.read_uploaded_template(template))
 
 
 def _build_sample_paper_content(
-    sources: PaperSources, kind: DocumentKind, office: IssuingOffice, at: datetime
+    sources: PaperSources, kind: DocumentKind, issuing_office: IssuingOffice, at: datetime
 ) -> Content:
     day = to_local_date(at)
-    return build_sample_content(kind, office, sources.rulebooks.packs()[-1], day, sources.get_vietnamese_label)
+    return build_sample_content(kind, issuing_office, sources.rulebooks.packs()[-1], day, sources.get_vietnamese_label)

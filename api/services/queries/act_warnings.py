@@ -9,7 +9,7 @@ from api.services.papers.dependencies import PaperSources
 from api.services.proposal_parsing import (
     lacks_occupation,
     lacks_summary,
-    must_choose_ground,
+    requires_choice_of_ground,
     suggest_fix_for_all_caps_name,
 )
 from api.services.queries.briefings import list_warnings_for_drafter
@@ -38,7 +38,7 @@ class ActWarnings:
             warnings.append(self._build_warning("occupation_missing"))
         if lacks_summary(summary):
             warnings.append(self._build_warning("summary_missing"))
-        if not case.ground_id and must_choose_ground(self.sources.rulebooks.of(case).award(case.award_id), case):
+        if not case.ground_id and requires_choice_of_ground(self.sources.rulebooks.of(case).award(case.award_id), case):
             warnings.append(self._build_warning("ground_missing"))
         return (*warnings, *self.moves.list_warnings([case]))
 
@@ -64,7 +64,7 @@ class ActWarnings:
         sitting = queries.get_sitting(sitting_id)
         rulebook = load_sitting_rulebook(queries, self.sources.rulebooks, sitting)
         stored_sittings = queries.list_sittings_of_day(get_meeting_day(sitting))
-        sittings_of_day = [mark_annulled_results(queries, stored) for stored in stored_sittings]
+        sittings_of_day = [mark_annulled_results(queries, stored_sitting) for stored_sitting in stored_sittings]
         return tuple(
             self._build_warning(
                 "quota_used_that_day", award=quota.award_id, used=str(quota.used_places), quota=str(quota.places)
@@ -80,5 +80,5 @@ class ActWarnings:
             warnings.append(WarningShown(fact.kind.value, f"{recipient.honoured_name}. {text}"))
         return tuple(warnings)
 
-    def _build_warning(self, code: str, **facts: str) -> WarningShown:
-        return WarningShown(code, self.wording.format_message(self.language, f"act_warning.{code}", **facts))
+    def _build_warning(self, code: str, **params: str) -> WarningShown:
+        return WarningShown(code, self.wording.format_message(self.language, f"act_warning.{code}", **params))

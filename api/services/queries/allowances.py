@@ -34,11 +34,11 @@ class AllowanceStatus:
 
     @classmethod
     def from_use(cls, use: AllowanceUse, case: Nomination) -> "AllowanceStatus":
-        rule = use.pool.allowance
+        allowance = use.pool.allowance
         is_over = use.lacks_place_for(case.id)
-        is_refused = is_over and is_excess_refused(rule, case)
-        needs_reason = is_over and not is_refused and not is_excess_justified(rule, case)
-        return cls(rule, use.size, use.used, case.id in use.holder_ids, is_over, needs_reason, is_refused)
+        is_refused = is_over and is_excess_refused(allowance, case)
+        needs_reason = is_over and not is_refused and not is_excess_justified(allowance, case)
+        return cls(allowance, use.size, use.used, case.id in use.holder_ids, is_over, needs_reason, is_refused)
 
 
 @dataclass(frozen=True)
@@ -92,12 +92,12 @@ def list_draft_allowances(database: Database, draft: Nomination) -> list[Allowan
 
 def list_cases_over_allowance(database: Database, visibility: Visibility, year: int) -> list[CaseOverAllowance]:
     """List a year's cases that are over an allowance, with their reasons, for the units that the reader may read."""
-    rows = []
+    cases_over_allowance = []
     for excess in database.excesses.list_cases_over_allowance(year):
         if may_read_unit_data(visibility, excess.case.unit_id):
             case = redact_nomination(visibility, excess.case)
             status = AllowanceStatus.from_use(excess.use, case)
-            rows.append(
+            cases_over_allowance.append(
                 CaseOverAllowance(
                     nomination_id=case.id,
                     title=case.title,
@@ -107,4 +107,11 @@ def list_cases_over_allowance(database: Database, visibility: Visibility, year: 
                     reason=case.allowance_reason,
                 )
             )
-    return sorted(rows, key=lambda row: (row.unit_id, row.status.allowance.award_id, row.title))
+    return sorted(
+        cases_over_allowance,
+        key=lambda case_over_allowance: (
+            case_over_allowance.unit_id,
+            case_over_allowance.status.allowance.award_id,
+            case_over_allowance.title,
+        ),
+    )

@@ -8,7 +8,7 @@ from api.services.nominee_move_warnings import MoveWarnings
 from api.services.papers.dependencies import Reader
 from api.services.queries.allowances import list_case_allowances
 from api.services.queries.display_names import DisplayNames
-from api.services.queries.final_check_findings import load_doubts
+from api.services.queries.final_check_findings import load_appraisal_findings
 from api.services.queries.retention import list_missing_papers
 from api.services.queries.warnings import WarningShown
 from api.services.texts.actor_text import ActorFormatter
@@ -49,8 +49,8 @@ def find_unconfirmed_last_day(case: Nomination, rulebook: Rulebook) -> date | No
 
 
 @dataclass(frozen=True)
-class AppraisalDoubts:
-    """Lists the doubts about a nomination, for a reader who is its appraiser."""
+class AppraisalWarnings:
+    """Lists the warnings about a nomination, for a reader who is its appraiser."""
 
     database: Database
     rulebooks: Rulebooks
@@ -58,17 +58,17 @@ class AppraisalDoubts:
     language: Language
     reader: Reader
 
-    def list_doubts(self, case: Nomination) -> tuple[WarningShown, ...]:
+    def list_warnings(self, case: Nomination) -> tuple[WarningShown, ...]:
         return (
-            *self._list_doubts_about_procedure(case),
+            *self._warn_about_procedure(case),
             *self._list_incidents(case),
             *self._describe_last_return(case),
-            *self._list_doubts_about_dossier(case),
-            *self._list_doubts_about_nominee(case),
+            *self._warn_about_dossier(case),
+            *self._warn_about_nominee(case),
             *self._list_exceeded_allowances(case),
         )
 
-    def _list_doubts_about_procedure(self, case: Nomination) -> Iterator[WarningShown]:
+    def _warn_about_procedure(self, case: Nomination) -> Iterator[WarningShown]:
         rulebook = self.rulebooks.of(case)
         if self.reader.actor.holds(Role.UNIT_OFFICER, case.unit_id, self.reader.at):
             yield WarningShown("own_unit", self._say("page.many.own_unit"))
@@ -78,8 +78,8 @@ class AppraisalDoubts:
             reason = self.wording.translate_stored_reason(self.language, case.reason)
             yield WarningShown(f"outcome.{outcome}", f"{label}: {reason}" if reason else label)
 
-        for line in explain_blockers(case, rulebook):
-            yield WarningShown(line.code, self._say(f"explanation.{line.code}", **dict(line.facts)))
+        for blocker in explain_blockers(case, rulebook):
+            yield WarningShown(blocker.code, self._say(f"explanation.{blocker.code}", **dict(blocker.facts)))
 
         for consultation in case.consultations:
             if consultation.answer is AgencyAnswer.NEGATIVE:
@@ -127,7 +127,7 @@ class AppraisalDoubts:
         for line in describe_return(last_return, ActorFormatter(self.wording, self.language, names)):
             yield WarningShown(f"return.{line.code}", f"{line.text} {line.quote}" if line.quote else line.text)
 
-    def _list_doubts_about_dossier(self, case: Nomination) -> Iterator[WarningShown]:
+    def _warn_about_dossier(self, case: Nomination) -> Iterator[WarningShown]:
         missing_kinds = list_missing_papers(case, self.rulebooks)
         if missing_kinds:
             text = self._say("page.nomination.papers_missing", kinds=",".join(missing_kinds))
@@ -147,8 +147,8 @@ class AppraisalDoubts:
             likeness = self._say("page.copies.report" if copy.has_same_report else "page.copies.summary")
         return f"{self._say('page.copies.title')} {copy.case.title}, {copy.case.year}: {likeness} ({copy.case.id})"
 
-    def _list_doubts_about_nominee(self, case: Nomination) -> Iterator[WarningShown]:
-        for finding in load_doubts(self.database, self.reader, case):
+    def _warn_about_nominee(self, case: Nomination) -> Iterator[WarningShown]:
+        for finding in load_appraisal_findings(self.database, self.reader, case):
             yield WarningShown(finding.code, self._say(f"finding.{finding.code}", **dict(finding.facts)))
 
         moves = MoveWarnings(self.database, self.wording, self.language, self.reader.actor, self.reader.at)
@@ -182,5 +182,5 @@ class AppraisalDoubts:
             )
             yield WarningShown("over_allowance", " ".join([*sentences, use]))
 
-    def _say(self, key: str, /, **facts: object) -> str:
-        return self.wording.format_message(self.language, key, **facts)
+    def _say(self, key: str, /, **params: object) -> str:
+        return self.wording.format_message(self.language, key, **params)

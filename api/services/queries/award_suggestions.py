@@ -36,7 +36,7 @@ def list_award_suggestions(
     today: date,
 ) -> list[AwardSuggestion]:
     """Suggest the awards that are open to a nominee, except those for which the nominee is already proposed."""
-    options = {}
+    options_by_award_id = {}
     for opening in openings:
         if (opening.unit_id, opening.year, opening.kind) != (nominee.unit_id, nominee.year, nominee.kind):
             continue
@@ -45,10 +45,10 @@ def list_award_suggestions(
             is_route_open = _is_route_open(nominee, rule, opening)
             if is_route_open and suits_nominee(rule, unit_kind, is_within_unit=nominee.is_within_unit):
                 candidature = replace(nominee, award_id=rule.id, round_id=round_id)
-                options[rule.id] = (candidature, rule, opening)
+                options_by_award_id[rule.id] = (candidature, rule, opening)
 
     existing_cases = queries.find_nominations_by_id(
-        [candidature.nomination_id for candidature, _, _ in options.values()]
+        [candidature.nomination_id for candidature, _, _ in options_by_award_id.values()]
     )
     proposed_award_ids = {
         case.award_id
@@ -62,14 +62,14 @@ def list_award_suggestions(
             Claim(award_id, nominee.year, nominee.kind, on=today),
             choose_nomination_rulebook(rulebooks, candidature, opening.round or province, today),
         )
-        for award_id, (candidature, _, opening) in options.items()
+        for award_id, (candidature, _, opening) in options_by_award_id.items()
         if award_id not in proposed_award_ids
     )
-    bloc_award_ids = {award_id for award_id, (_, _, opening) in options.items() if opening.round}
+    bloc_award_ids = {award_id for award_id, (_, _, opening) in options_by_award_id.items() if opening.round}
 
     suggestions = []
     for fit in suggest_awards(record, claims, bloc_award_ids):
-        candidature, rule, opening = options[fit.claim.award_id]
+        candidature, rule, opening = options_by_award_id[fit.claim.award_id]
         suggestions.append(
             AwardSuggestion(replace(candidature, ground_id=fit.claim.ground_id), rule, opening.round, fit)
         )

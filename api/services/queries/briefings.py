@@ -48,40 +48,40 @@ def load_briefings(
     visibility = reader.visibility
     decisions = [decision for decision in decisions if visibility.can_read_whole_province(decision.province_id)]
 
-    cases = _load_listed_cases(queries, decisions)
-    entries_by_chain = queries.map_entries_by_chain([case.chain for case in cases.values()], BRIEFING_TAGS)
-    source_entries = _map_source_entries(queries, cases.values(), entries_by_chain)
+    cases_by_id = _load_listed_cases(queries, decisions)
+    entries_by_chain = queries.map_entries_by_chain([case.chain for case in cases_by_id.values()], BRIEFING_TAGS)
+    list_entries_by_chain = _map_source_entries(queries, cases_by_id.values(), entries_by_chain)
     units = queries.get_unit_histories()
-    decisions = _name_drafts_as_of(database, decisions, cases, units, to_local_date(reader.at))
-    summaries = load_case_summaries(queries, rulebooks, visibility, cases.values())
-    allowance_uses = database.allowances.list_uses(list(cases.values()))
-    findings = load_findings(database, reader, cases.values(), decisions)
-    violations = database.consistency.map_case_violations(cases.values())
+    decisions = _name_drafts_as_of(database, decisions, cases_by_id, units, to_local_date(reader.at))
+    summaries_by_case_id = load_case_summaries(queries, rulebooks, visibility, cases_by_id.values())
+    allowance_uses_by_case_id = database.allowances.list_uses(list(cases_by_id.values()))
+    findings_by_case_id = load_findings(database, reader, cases_by_id.values(), decisions)
+    violations_by_case_id = database.consistency.map_case_violations(cases_by_id.values())
 
-    corrected_names = {}
-    printed_lines = {}
+    corrected_names_by_case_id = {}
+    printed_lines_by_case_id = {}
     for decision in decisions:
         for recipient in decision.current_recipients:
-            printed_lines[recipient.nomination_id] = str(recipient.line)
+            printed_lines_by_case_id[recipient.nomination_id] = str(recipient.line)
             if recipient.corrected_name not in {"", recipient.name}:
-                corrected_names[recipient.nomination_id] = recipient.corrected_name
-    renaming_doubts = database.final_checks.map_renaming_doubts(corrected_names)
-    labels = queries.label_nominees(printed_lines)
+                corrected_names_by_case_id[recipient.nomination_id] = recipient.corrected_name
+    renaming_findings_by_case_id = database.final_checks.map_renaming_doubts(corrected_names_by_case_id)
+    labels_by_case_id = queries.label_nominees(printed_lines_by_case_id)
 
     get_sitting = cache(queries.get_sitting)
     get_round = cache(queries.get_round)
 
     def brief_on_recipient(decision: Decision, recipient: Recipient) -> RecipientBriefing:
         """Collect what the signer should know about one recipient: the votes, and anything irregular."""
-        label = labels[recipient.nomination_id]
-        case = cases.get(recipient.nomination_id)
+        label = labels_by_case_id[recipient.nomination_id]
+        case = cases_by_id.get(recipient.nomination_id)
         if case is None:  # A correction or cancellation follows no vote, so its cases were not loaded.
-            doubts = renaming_doubts.get(recipient.nomination_id, ())
+            renaming_findings = renaming_findings_by_case_id.get(recipient.nomination_id, ())
             return RecipientBriefing(
-                recipient, label, unusual=(*list_finding_facts(doubts), *list_correction_facts(recipient))
+                recipient, label, unusual=(*list_finding_facts(renaming_findings), *list_correction_facts(recipient))
             )
 
-        is_over_allowance = any(case.id in use.excess_ids for use in allowance_uses[case.id])
+        is_over_allowance = any(case.id in use.excess_ids for use in allowance_uses_by_case_id[case.id])
         sitting = get_sitting(case.sitting_id) if case.sitting_id else None
         case_entries = entries_by_chain.get(case.chain, ())
         dissenting_opinions = sitting.differing if sitting else ()
@@ -89,7 +89,7 @@ def load_briefings(
 
         # A casting vote's audit entry names the winner as the ballot did, so the candidates are needed to match it.
         candidates: list[Candidate] = []
-        if _has_broken_tie(source_entries.get(f"round:{case.round_id}", ())):
+        if _has_broken_tie(list_entries_by_chain.get(f"round:{case.round_id}", ())):
             candidates.extend(get_round(case.round_id).slate)
         if sitting:
             candidates.extend(sitting.agenda)
@@ -97,20 +97,20 @@ def load_briefings(
         unusual_facts = list_unusual_facts(
             case,
             case_entries,
-            summaries[case.id],
+            summaries_by_case_id[case.id],
             is_over_allowance=is_over_allowance,
             differing_opinions=dissenting_opinions,
-            unmet_findings=findings.get(case.id, ()),
-            violations=violations[case.id],
+            unmet_findings=findings_by_case_id.get(case.id, ()),
+            violations=violations_by_case_id[case.id],
             is_prize_reduced=prize_paid_for_other_title > 0,
             other_unusual_facts=(
                 *list_name_facts(recipient, case),
-                *list_earlier_acts(case, case_entries, source_entries, candidates=tuple(candidates)),
+                *list_earlier_acts(case, case_entries, list_entries_by_chain, candidates=tuple(candidates)),
                 *list_nominee_facts(case, decision.signer_name, sitting, units, to_local_date(reader.at)),
             ),
         )
 
-        summary = summaries[case.id]
+        summary = summaries_by_case_id[case.id]
         return RecipientBriefing(
             recipient=recipient,
             label=label,
@@ -120,21 +120,21 @@ def load_briefings(
             results=summary.results,
         )
 
-    briefings = {}
+    briefings_by_decision_id = {}
     for decision in decisions:
-        briefings[decision.id] = Briefing(
+        briefings_by_decision_id[decision.id] = Briefing(
             tuple(brief_on_recipient(decision, recipient) for recipient in decision.current_recipients)
         )
-    return briefings
+    return briefings_by_decision_id
 
 
 def list_warnings_for_drafter(
     sources: PaperSources, draft: Decision, at: datetime
 ) -> Iterator[tuple[Recipient, UnusualFact]]:
     """Yield what a draft prints that its drafter may not expect. The signer's briefing has the same facts."""
-    cases = _load_listed_cases(sources.case_queries, [draft])
-    for recipient in with_recipients(draft, sources.names_on(draft, at)).current_recipients:
-        case = cases.get(recipient.nomination_id)
+    cases_by_id = _load_listed_cases(sources.case_queries, [draft])
+    for recipient in with_recipients(draft, sources.list_recipients_on(draft, at)).current_recipients:
+        case = cases_by_id.get(recipient.nomination_id)
         for fact in list_name_facts(recipient, case) if case else list_correction_facts(recipient):
             yield recipient, fact
 
@@ -149,23 +149,27 @@ class DecisionWarning:
 
 
 def list_decision_warnings(
-    database: Database, sources: PaperSources, stored: Decision, expected: Decision, at: datetime
+    database: Database, sources: PaperSources, stored_decision: Decision, repriced_decision: Decision, at: datetime
 ) -> Iterator[DecisionWarning]:
-    """Yield what its signer or clerk must know of a decision. ``expected`` is the stored one with today's prizes."""
-    if stored.wage_vnd and stored.wage_vnd != expected.wage_vnd:
-        wages = {"before": stored.wage_vnd, "now": expected.wage_vnd}
+    """Yield what its signer or clerk must know of a decision. ``repriced_decision`` has today's prizes."""
+    if stored_decision.wage_vnd and stored_decision.wage_vnd != repriced_decision.wage_vnd:
+        wages = {"before": stored_decision.wage_vnd, "now": repriced_decision.wage_vnd}
         yield DecisionWarning("wage_changed", "page.decision.wage_changed", wages)
 
-    if stored.stage is DecisionStage.IN_SIGNING and database.unsigned_drafts.is_change_obsolete(stored):
+    if stored_decision.stage is DecisionStage.IN_SIGNING and database.unsigned_drafts.is_change_obsolete(
+        stored_decision
+    ):
         yield DecisionWarning("award_changed", "page.paper_entry.overtaken")
 
-    if stored.stage is DecisionStage.SIGNED:
-        if _is_register_shared(sources, stored):
+    if stored_decision.stage is DecisionStage.SIGNED:
+        if _is_register_shared(sources, stored_decision):
             yield DecisionWarning("number_missing", "error.number_missing")
 
-        signer = database.accounts.get_actor(stored.signer_id)
-        if has_signer_left(signer, stored, to_local_date(at)):
-            yield DecisionWarning("signer_left", "page.decision_paper.signer_left", {"signer": stored.signer_name})
+        signer = database.accounts.get_actor(stored_decision.signer_id)
+        if has_signer_left(signer, stored_decision, to_local_date(at)):
+            yield DecisionWarning(
+                "signer_left", "page.decision_paper.signer_left", {"signer": stored_decision.signer_name}
+            )
 
 
 def find_next_number(sources: PaperSources, decision: Decision, at: datetime) -> str | None:
@@ -176,7 +180,7 @@ def find_next_number(sources: PaperSources, decision: Decision, at: datetime) ->
 
 
 def _is_register_shared(sources: PaperSources, decision: Decision) -> bool:
-    return sources.office_of.get_document_settings(decision.province_id).is_register_shared
+    return sources.issuing_offices.get_document_settings(decision.province_id).is_register_shared
 
 
 def _load_listed_cases(queries: CaseQueries, decisions: Iterable[Decision]) -> Mapping[str, Nomination]:
@@ -188,15 +192,19 @@ def _load_listed_cases(queries: CaseQueries, decisions: Iterable[Decision]) -> M
 
 
 def _name_drafts_as_of(
-    database: Database, decisions: Iterable[Decision], cases: Mapping[str, Nomination], units: UnitHistories, day: date
+    database: Database,
+    decisions: Iterable[Decision],
+    cases_by_id: Mapping[str, Nomination],
+    units: UnitHistories,
+    day: date,
 ) -> list[Decision]:
     """Give the drafts that grant or forward an award the names that a signature on this day would print."""
-    record_names = database.subject_records.current_names(cases.values())
+    record_names = database.subject_records.current_names(cases_by_id.values())
     named_decisions = []
     for decision in decisions:
         recipients = decision.recipients
         if decision.stage is DecisionStage.IN_SIGNING and decision.kind.takes_from_lists:
-            recipients = rename_recipients(recipients, cases, record_names, units, day)
+            recipients = rename_recipients(recipients, cases_by_id, record_names, units, day)
         named_decisions.append(replace(decision, recipients=recipients))
     return named_decisions
 

@@ -37,41 +37,42 @@ class CandidateProfile:
 
 
 def build_candidate_profiles(
-    queries: CaseQueries, cases: Collection[Nomination], summaries: Mapping[str, CaseSummary]
+    queries: CaseQueries, cases: Collection[Nomination], summaries_by_case_id: Mapping[str, CaseSummary]
 ) -> dict[str, CandidateProfile]:
     """Build a profile for each nomination id, with a distinguishing detail where two nominees look the same."""
-    rounds = queries.find_rounds_by_id({case.round_id for case in cases})
-    profiles = {
-        case.id: _build_candidate_profile(case, rounds.get(case.round_id), summaries[case.id]) for case in cases
+    rounds_by_id = queries.find_rounds_by_id({case.round_id for case in cases})
+    profiles_by_case_id = {
+        case.id: _build_candidate_profile(case, rounds_by_id.get(case.round_id), summaries_by_case_id[case.id])
+        for case in cases
     }
 
-    plain_labels = {case_id: f"{profile.name}, {profile.details}" for case_id, profile in profiles.items()}
+    plain_labels = {case_id: f"{profile.name}, {profile.details}" for case_id, profile in profiles_by_case_id.items()}
     for case_id, label in queries.label_nominees(plain_labels).items():
         if distinction := label.removeprefix(plain_labels[case_id]):
-            profiles[case_id] = replace(profiles[case_id], distinction=distinction)
-    return profiles
+            profiles_by_case_id[case_id] = replace(profiles_by_case_id[case_id], distinction=distinction)
+    return profiles_by_case_id
 
 
 def _format_nominee_and_affiliation(case: Nomination, bloc_name: str) -> tuple[str, str]:
     if not case.subject_name:
         return case.unit_name, bloc_name
-    line = case.line
-    return line.name, line.details
+    printed_line = case.line
+    return printed_line.name, printed_line.details
 
 
 def _build_candidate_profile(case: Nomination, round_: BlocRound | None, summary: CaseSummary) -> CandidateProfile:
     bloc_name = round_.bloc_name if round_ else ""
-    place, score = find_rank_and_score(case, round_)
-    name, details = _format_nominee_and_affiliation(case, bloc_name)
+    rank, score = find_rank_and_score(case, round_)
+    name, affiliation = _format_nominee_and_affiliation(case, bloc_name)
     return CandidateProfile(
         summary=summary,
         deed=case.deed,
         name=name,
-        details=details,
+        details=affiliation,
         state_order=case.particulars.state_order,
         bloc_name=bloc_name,
         score=score,
-        place=place,
+        place=rank,
         has_own_citation=bool(case.merit or case.achievement_name),
     )
 
@@ -94,12 +95,12 @@ class CandidateExit:
 
 
 def find_removed_candidates(queries: CaseQueries, round_or_sitting_chain: str) -> dict[str, CandidateExit]:
-    case_type, owner_id = parse_chain(round_or_sitting_chain)
+    case_type, case_id = parse_chain(round_or_sitting_chain)
     if case_type == "round":
-        withdrawals = queries.get_round(owner_id).withdrawn
+        withdrawals = queries.get_round(case_id).withdrawn
         return {
             withdrawal.candidate.nomination_id: CandidateExit(Aside.WITHDRAWN, withdrawal.at, withdrawal.is_displaced)
             for withdrawal in withdrawals
         }
-    removals = queries.get_sitting(owner_id).set_aside
+    removals = queries.get_sitting(case_id).set_aside
     return {removal.item.nomination_id: CandidateExit(removal.way, removal.at) for removal in removals}

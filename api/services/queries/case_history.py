@@ -54,7 +54,7 @@ def load_case_history(
 ) -> CaseHistory:
     """Merge the case's own entries with its confirmations, its officers, and its decisions' signatures and seals."""
     queries = database.case_queries
-    facts, confirmations = _load_confirmations(database, visibility, case, rulebook)
+    facts_by_id, confirmations = _load_confirmations(database, visibility, case, rulebook)
     decision_histories = [entries for entries in _list_decision_steps(queries, visibility, case) if entries]
     signed_chains = {entries[0].entry.chain for entries in decision_histories}
     case_entries = [
@@ -70,7 +70,7 @@ def load_case_history(
     shown_entries = tuple(
         sealed_entry for sealed_entry in all_entries if until is None or sealed_entry.entry.at <= until
     )
-    return CaseHistory(shown_entries, facts)
+    return CaseHistory(shown_entries, facts_by_id)
 
 
 def _load_confirmations(
@@ -88,10 +88,10 @@ def _load_confirmations(
     except Unknown:
         return {}, []
 
-    claim = build_eligibility_check_input(case, None, case.stage_since)
-    needed_codes = list_facts_needed_for_award(claim, case.subject_kind, rulebook)
-    dossier_hashes = {paper.sha256 for paper in case.dossier}
-    facts = {
+    eligibility_query = build_eligibility_check_input(case, None, case.stage_since)
+    needed_codes = list_facts_needed_for_award(eligibility_query, case.subject_kind, rulebook)
+    dossier_hashes = {file.sha256 for file in case.dossier}
+    facts_by_id = {
         fact.id: fact
         for fact in recorded_facts
         if fact.kind in SUPPORTING_FACT_KINDS
@@ -99,14 +99,14 @@ def _load_confirmations(
     }
 
     confirmations = []
-    for subject_id in sorted({fact.subject_id for fact in facts.values()}):
-        for sealed_entry in database.case_queries.list_chain_entries(f"subject:{subject_id}", visibility.unlogged):
+    for record_id in sorted({fact.subject_id for fact in facts_by_id.values()}):
+        for sealed_entry in database.case_queries.list_chain_entries(f"subject:{record_id}", visibility.unlogged):
             entry = sealed_entry.entry
             is_after_closing = case.is_closed and entry.at > case.stage_since
-            if entry.tag in _CONFIRMATION_TAGS and entry.facts.get("fact") in facts and not is_after_closing:
+            if entry.tag in _CONFIRMATION_TAGS and entry.facts.get("fact") in facts_by_id and not is_after_closing:
                 confirmations.append(sealed_entry)
     confirmations.sort(key=lambda sealed_entry: sealed_entry.entry.at)
-    return {fact_id: fact.content for fact_id, fact in facts.items()}, confirmations
+    return {fact_id: fact.content for fact_id, fact in facts_by_id.items()}, confirmations
 
 
 def _list_decision_steps(
@@ -121,10 +121,12 @@ def _list_decision_steps(
             recipient.nomination_id == case.id for recipient in decision.current_recipients
         ):
             entries = queries.list_chain_entries(decision.chain, visibility)
-            steps = [sealed_entry for sealed_entry in entries if sealed_entry.entry.tag in _SIGNING_AND_ISSUE_TAGS]
+            signing_entries = [
+                sealed_entry for sealed_entry in entries if sealed_entry.entry.tag in _SIGNING_AND_ISSUE_TAGS
+            ]
             is_central = visibility.can_read_whole_province(decision.province_id)
             clearances = _select_valid_clearances(entries) if is_central else []
-            yield sorted([*clearances, *steps], key=lambda sealed_entry: sealed_entry.sequence)
+            yield sorted([*clearances, *signing_entries], key=lambda sealed_entry: sealed_entry.sequence)
 
 
 def _select_valid_clearances(entries: Sequence[SealedEntry]) -> list[SealedEntry]:
@@ -138,9 +140,9 @@ def _select_valid_clearances(entries: Sequence[SealedEntry]) -> list[SealedEntry
     return clearances
 
 
-def _drop_shown_signer(sealed: SealedEntry, signed_chains: set[str]) -> SealedEntry:
+def _drop_shown_signer(sealed_entry: SealedEntry, signed_chains: set[str]) -> SealedEntry:
     """Remove the signer from an entry if the history also shows the signature that caused it; keep the number."""
-    cause = sealed.caused_by
+    cause = sealed_entry.caused_by
     if cause is None or cause.chain not in signed_chains or cause.tag not in SIGNATURE_TAGS or not cause.number:
-        return sealed
-    return replace(sealed, signature=None, caused_by=Cause(cause.chain, cause.tag, number=cause.number))
+        return sealed_entry
+    return replace(sealed_entry, signature=None, caused_by=Cause(cause.chain, cause.tag, number=cause.number))

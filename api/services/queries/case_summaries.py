@@ -57,7 +57,7 @@ def load_case_summaries(
 ) -> dict[str, CaseSummary]:
     """Map each case's id to its summary. The caller has checked that the reader may open these cases.
 
-    Without citations, which are slow to build, `merit` is empty unless a decision names the case.
+    Without citations, which are slow to build, `citation` is empty unless a decision names the case.
     """
     if not cases:
         return {}
@@ -71,45 +71,53 @@ def load_case_summaries(
     case_chains = [case.chain for case in cases]
     case_tags = CITATION_TAGS if with_citations else APPRAISAL_TAGS
     entries_by_chain = queries.map_entries_by_chain([*ballot_ids_by_chain, *case_chains], {COUNTED_TAG, *case_tags})
-    votes = _map_votes_by_meeting(rulebooks, meetings, ballot_ids_by_chain, entries_by_chain)
+    votes_by_meeting = _map_votes_by_meeting(rulebooks, meetings, ballot_ids_by_chain, entries_by_chain)
 
-    decisions = _map_readable_decisions(queries, visibility, cases)
-    issued_ids = [decision.id for decision in decisions.values() if decision.stage is DecisionStage.ISSUED]
-    changes = queries.list_issued_changes(issued_ids)
-    recipients = _map_recipients([*decisions.values(), *changes])
-    citations = _map_readable_citations(queries, visibility, cases, entries_by_chain) if with_citations else {}
-    unread_cases = [case for case in cases if case.decision_id not in decisions]
-    ids_in_review = find_ids_with_draft_in_review(queries, unread_cases)
-    bloc_names = {round_.id: round_.bloc_name for round_ in rounds}
+    decisions_by_id = _map_readable_decisions(queries, visibility, cases)
+    issued_decision_ids = [
+        decision.id for decision in decisions_by_id.values() if decision.stage is DecisionStage.ISSUED
+    ]
+    later_decisions = queries.list_issued_changes(issued_decision_ids)
+    recipients_by_decision_and_case_id = _map_recipients([*decisions_by_id.values(), *later_decisions])
+    citations_by_case_id = (
+        _map_readable_citations(queries, visibility, cases, entries_by_chain) if with_citations else {}
+    )
+    cases_without_readable_decision = [case for case in cases if case.decision_id not in decisions_by_id]
+    ids_in_review = find_ids_with_draft_in_review(queries, cases_without_readable_decision)
+    bloc_names_by_round_id = {round_.id: round_.bloc_name for round_ in rounds}
 
-    summaries = {}
+    summaries_by_case_id = {}
     for case in cases:
         appraisal_entry = _read_appraisal_entry(queries, visibility, case, entries_by_chain.get(case.chain, ()))
-        recipient = recipients.get((case.decision_id, case.id))
+        recipient = recipients_by_decision_and_case_id.get((case.decision_id, case.id))
         case_changes = [
-            (change, recipients[change.id, case.id]) for change in changes if (change.id, case.id) in recipients
+            (change, recipients_by_decision_and_case_id[change.id, case.id])
+            for change in later_decisions
+            if (change.id, case.id) in recipients_by_decision_and_case_id
         ]
         if recipient:
             for _, changed_recipient in case_changes:
                 recipient = correct_recipient(recipient, changed_recipient)
-            merit = recipient.merit
+            citation = recipient.merit
         elif with_citations:
-            bloc_name = bloc_names.get(case.round_id, "")
-            merit = citations.get(case.id) or _find_proposed_merit(rulebooks, case, appraisal_entry, bloc_name)
+            bloc_name = bloc_names_by_round_id.get(case.round_id, "")
+            citation = citations_by_case_id.get(case.id) or _find_proposed_merit(
+                rulebooks, case, appraisal_entry, bloc_name
+            )
         else:
-            merit = ""
+            citation = ""
 
-        decision = decisions.get(case.decision_id)
+        decision = decisions_by_id.get(case.decision_id)
         is_central = visibility.can_read_whole_province(case.province_id)
-        summaries[case.id] = CaseSummary(
+        summaries_by_case_id[case.id] = CaseSummary(
             nomination_id=case.id,
             name=case.honoured_name,
             award_id=case.named_award,
             year=case.year,
             is_school_year=case.is_school_year,
-            merit=merit,
+            merit=citation,
             results=case.summary,
-            votes=tuple(_list_votes(case, votes)),
+            votes=tuple(_list_votes(case, votes_by_meeting)),
             unclear=find_pass_with_unproven_conditions(appraisal_entry),
             grant=_find_grant(case, decision, recipient, case_changes),
             stage=case.stage,
@@ -118,7 +126,7 @@ def load_case_summaries(
             is_draft_in_review=decision.pending_review is not None if decision else case.id in ids_in_review,
             review=decision.review if decision and is_central else DraftReview(),
         )
-    return summaries
+    return summaries_by_case_id
 
 
 def load_summaries_for_today(
@@ -126,8 +134,12 @@ def load_summaries_for_today(
 ) -> dict[str, CaseSummary]:
     """Load the summaries, and for the central offices check the appraised cases against today's records."""
     summaries = load_case_summaries(database.case_queries, rulebooks, reader.visibility, cases)
-    findings = load_findings(database, reader, (case for case in cases if case.stage in OPEN_STAGES_PAST_APPRAISAL))
-    return {case_id: replace(summary, unmet=findings.get(case_id, ())) for case_id, summary in summaries.items()}
+    findings_by_case_id = load_findings(
+        database, reader, (case for case in cases if case.stage in OPEN_STAGES_PAST_APPRAISAL)
+    )
+    return {
+        case_id: replace(summary, unmet=findings_by_case_id.get(case_id, ())) for case_id, summary in summaries.items()
+    }
 
 
 def find_readable_round(queries: CaseQueries, visibility: Visibility, case: Nomination) -> BlocRound | None:
@@ -235,9 +247,9 @@ def _list_minutes_lines(rulebooks: Rulebooks, meeting: BlocRound | Sitting) -> S
     return minutes.lines if minutes else ()
 
 
-def _list_votes(case: Nomination, votes: Mapping[str, Mapping[str, VoteResult]]) -> Iterator[VoteResult]:
+def _list_votes(case: Nomination, votes_by_meeting: Mapping[str, Mapping[str, VoteResult]]) -> Iterator[VoteResult]:
     for chain in (f"round:{case.round_id}", f"sitting:{case.sitting_id}"):
-        if vote := votes.get(chain, {}).get(case.id):
+        if vote := votes_by_meeting.get(chain, {}).get(case.id):
             yield replace(vote, is_superseded=is_vote_superseded(case, vote))
 
 
@@ -300,7 +312,9 @@ def summarise_decision(queries: CaseQueries, decision: Decision) -> AwardGrant:
         prize_vnd=decision.total_vnd if decision.kind is DecisionKind.GRANT else None,
         is_issued=decision.stage is DecisionStage.ISSUED,
         changes=tuple(
-            _summarise_change(change, change.total_vnd, is_partial=change.names < decision.names)
+            _summarise_change(
+                change, change.total_vnd, is_partial=len(change.current_recipients) < len(decision.current_recipients)
+            )
             for change in queries.list_issued_changes([decision.id])
         ),
     )

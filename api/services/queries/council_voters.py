@@ -29,7 +29,7 @@ def load_sitting_minutes(queries: CaseQueries, sitting: Sitting) -> MinutesData:
 
 
 def load_council_of_vote(
-    database: Database, sitting: Sitting, held_at: datetime, present: Collection[str], now: datetime
+    database: Database, sitting: Sitting, held_at: datetime, attendee_ids: Collection[str], now: datetime
 ) -> Council:
     """Return the council that voted on paper at ``held_at``.
 
@@ -41,14 +41,14 @@ def load_council_of_vote(
     council_at_convening = accounts.get_council_for_past_vote(sitting, min(max(held_at, sitting.stage_since), now))
     council_today = accounts.get_council_for_past_vote(sitting, now)
 
-    def list_strangers(council: Council) -> set[str]:
-        return {*present} - {*sitting.with_seats_of(council).invitee_ids}
+    def list_uninvited_attendees(council: Council) -> set[str]:
+        return {*attendee_ids} - {*sitting.with_seats_of(council).invitee_ids}
 
-    stranger_ids = list_strangers(council_at_vote)
+    uninvited_ids = list_uninvited_attendees(council_at_vote)
     late_entered_ids = {
-        account_id for account_id in stranger_ids if accounts.was_appointed_by(council_at_vote.id, account_id, held_at)
+        account_id for account_id in uninvited_ids if accounts.was_appointed_by(council_at_vote.id, account_id, held_at)
     }
     predates_most_members = 2 * len(council_at_vote.seats) <= len(council_today.seats)
-    if predates_most_members or (stranger_ids and late_entered_ids == stranger_ids):
-        return council_today if list_strangers(council_at_convening) else council_at_convening
+    if predates_most_members or (uninvited_ids and late_entered_ids == uninvited_ids):
+        return council_today if list_uninvited_attendees(council_at_convening) else council_at_convening
     return council_at_vote

@@ -29,9 +29,9 @@ def find_periods(text: str, today: date, year: int = 0) -> Iterator[Period]:
     for match in _ANY_PERIOD.finditer(text):
         kind = str(match.lastgroup)
         year_match = next(re.finditer(r"(?:19|20)\d\d$", match[0]), None)
-        in_year = int(year_match[0]) if year_match and kind in _KINDS_WITH_YEAR else year
-        span = _PERIOD_PARSERS[kind](match[0], today, in_year)
-        yield Period(span, match.start(), match.end(), kind in _KINDS_WITH_YEAR and not year_match)
+        period_year = int(year_match[0]) if year_match and kind in _KINDS_WITH_YEAR else year
+        date_range = _PERIOD_PARSERS[kind](match[0], today, period_year)
+        yield Period(date_range, match.start(), match.end(), kind in _KINDS_WITH_YEAR and not year_match)
 
 
 def encode_date_range_token(first: date, last: date) -> str:
@@ -39,8 +39,8 @@ def encode_date_range_token(first: date, last: date) -> str:
 
 
 def get_month_range(year: int, month: int, month_count: int = 1) -> DateRange:
-    after = 12 * year + month - 1 + month_count
-    return date(year, month, 1), date(after // 12, after % 12 + 1, 1) - timedelta(days=1)
+    months_to_end = 12 * year + month - 1 + month_count
+    return date(year, month, 1), date(months_to_end // 12, months_to_end % 12 + 1, 1) - timedelta(days=1)
 
 
 _YEAR = r"(?: (?:(?:nam|of|in) )?(?:19|20)\d\d)?"
@@ -74,25 +74,25 @@ def _parse_date_range_token(text: str, today: date, year: int) -> DateRange:
 
 
 def _parse_relative_day(text: str, today: date, year: int) -> DateRange:
-    back = {"qua": 1, "yesterday": 1, "kia": 2}.get(text.split()[-1], 0)
-    day = today - timedelta(days=back)
+    days_back = {"qua": 1, "yesterday": 1, "kia": 2}.get(text.split()[-1], 0)
+    day = today - timedelta(days=days_back)
     return day, day
 
 
 def _parse_relative_week(text: str, today: date, year: int) -> DateRange:
-    first = today - timedelta(days=today.weekday() + (7 if _means_previous_period(text) else 0))
-    return first, first + timedelta(days=6)
+    monday = today - timedelta(days=today.weekday() + (7 if _means_previous_period(text) else 0))
+    return monday, monday + timedelta(days=6)
 
 
 def _parse_relative_month(text: str, today: date, year: int) -> DateRange:
-    back = today.replace(day=1) - timedelta(days=1) if _means_previous_period(text) else today
-    return get_month_range(back.year, back.month)
+    day_in_month = today.replace(day=1) - timedelta(days=1) if _means_previous_period(text) else today
+    return get_month_range(day_in_month.year, day_in_month.month)
 
 
 def _parse_relative_quarter(text: str, today: date, year: int) -> DateRange:
-    first = date(today.year, _get_quarter_start_month(today), 1)
-    back = first - timedelta(days=1) if _means_previous_period(text) else today
-    return get_month_range(back.year, _get_quarter_start_month(back), 3)
+    quarter_start = date(today.year, _get_quarter_start_month(today), 1)
+    day_in_quarter = quarter_start - timedelta(days=1) if _means_previous_period(text) else today
+    return get_month_range(day_in_quarter.year, _get_quarter_start_month(day_in_quarter), 3)
 
 
 def _parse_relative_year(text: str, today: date, year: int) -> DateRange:
@@ -100,18 +100,18 @@ def _parse_relative_year(text: str, today: date, year: int) -> DateRange:
 
 
 def _parse_half_year(text: str, today: date, year: int) -> DateRange:
-    first = 7 if "cuoi" in text else 1
-    return get_month_range(year or today.year - (first > today.month), first, 6)
+    first_month = 7 if "cuoi" in text else 1
+    return get_month_range(year or today.year - (first_month > today.month), first_month, 6)
 
 
 def _parse_period_to_date(text: str, today: date, year: int) -> DateRange:
-    firsts = {
+    first_days_by_word = {
         **dict.fromkeys(("nam", "year"), date(today.year, 1, 1)),
         **dict.fromkeys(("quy", "quarter"), date(today.year, _get_quarter_start_month(today), 1)),
         **dict.fromkeys(("thang", "month"), today.replace(day=1)),
         **dict.fromkeys(("tuan", "week"), today - timedelta(days=today.weekday())),
     }
-    return next(first for word, first in firsts.items() if word in text.split()), today
+    return next(first_day for word, first_day in first_days_by_word.items() if word in text.split()), today
 
 
 def _parse_named_month(text: str, today: date, year: int) -> DateRange:
@@ -122,8 +122,8 @@ def _parse_named_month(text: str, today: date, year: int) -> DateRange:
 
 def _parse_numbered_quarter(text: str, today: date, year: int) -> DateRange:
     words = text.removeprefix("q").split() if re.match(r"q\d", text) else text.split()[1:]
-    first = 3 * (_ROMAN.get(words[0]) or int(words[0])) - 2
-    return get_month_range(year or today.year - (first > today.month), first, 3)
+    first_month = 3 * (_ROMAN.get(words[0]) or int(words[0])) - 2
+    return get_month_range(year or today.year - (first_month > today.month), first_month, 3)
 
 
 def _means_previous_period(text: str) -> bool:

@@ -59,8 +59,8 @@ class DisplayNames:
 
     def list_active_units(self, province_id: str) -> list[str]:
         """List the ids of a province's units that have not ended, sorted by name."""
-        active = filter(self.is_unit_active, self._queries.list_administered_units(province_id))
-        return sorted(active, key=lambda unit_id: vietnamese_sort_key(self.get_unit_name(unit_id)))
+        active_unit_ids = filter(self.is_unit_active, self._queries.list_administered_units(province_id))
+        return sorted(active_unit_ids, key=lambda unit_id: vietnamese_sort_key(self.get_unit_name(unit_id)))
 
     def list_assignable_roles(self, province_id: str) -> list[Office]:
         """List the offices that can be assigned in a province.
@@ -69,13 +69,17 @@ class DisplayNames:
         """
         province = self.provinces_by_id[province_id]
         unit_ids = self.list_active_units(province_id)
-        duplicates = [
+        duplicate_roles = [
             Office(Role.DRAFT_REVIEWER, unit_id)
             for unit_id in unit_ids
             if unit_id != province.standing_body_id
             and is_same_name(self.get_unit_name(unit_id), province.standing_body_name)
         ]
-        return [office for office in list_assignable_offices(province, unit_ids) if office not in duplicates]
+        return [
+            role_at_scope
+            for role_at_scope in list_assignable_offices(province, unit_ids)
+            if role_at_scope not in duplicate_roles
+        ]
 
     def join_unit_names(self, unit_ids: Iterable[str]) -> str:
         return ", ".join(map(self.get_unit_name, unit_ids))
@@ -94,6 +98,7 @@ class DisplayNames:
         return self.blocs_by_id[bloc_id].name if bloc_id in self.blocs_by_id else bloc_id
 
     def get_role_scope_name(self, role: str, scope_id: str) -> str:
+        """Name the unit, bloc, body or account that a role's scope refers to. A bloc's scope may be ``bloc/year``."""
         if role in UNIT_LEVEL_ROLES:
             return self.get_unit_name(scope_id)
         if role == Role.DRAFT_REVIEWER:

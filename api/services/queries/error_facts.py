@@ -22,14 +22,14 @@ def add_reader_roles(facts: Mapping[str, str], reader: Actor, at: datetime) -> d
     if not facts.get("roles"):
         return dict(facts)
 
-    own_roles = [role for role in Role if role in facts["roles"].split(", ") and reader.scopes(role, at)]
-    if not own_roles:
+    reader_roles = [role for role in Role if role in facts["roles"].split(", ") and reader.scopes(role, at)]
+    if not reader_roles:
         variant = "other_role"
-    elif UNIT_LEVEL_ROLES.issuperset(own_roles):
+    elif UNIT_LEVEL_ROLES.issuperset(reader_roles):
         variant = "other_unit"
     else:
         variant = "other_body"
-    return {"variant": variant, "own_roles": ", ".join(own_roles), **facts}
+    return {"variant": variant, "own_roles": ", ".join(reader_roles), **facts}
 
 
 def replace_ids_with_names(

@@ -9,7 +9,7 @@ from suyton.domain.final_check.warnings import reveals_discipline
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.record.record import Finding
 
-MOST_CASES_CHECKED = 50
+MAX_CASES_CHECKED = 50
 """With more waiting nominations, a form checks their conditions only on request, since each takes a millisecond."""
 
 
@@ -18,13 +18,15 @@ def load_findings(
 ) -> dict[str, tuple[Finding, ...]]:
     """Map the id of each case in the reader's province to its findings. Only the central offices get any."""
     readable_cases = [case for case in cases if reader.visibility.can_read_whole_province(case.province_id)]
-    findings = database.final_checks.map_findings(readable_cases, reader.at, decisions) if readable_cases else {}
+    findings_by_case_id = (
+        database.final_checks.map_findings(readable_cases, reader.at, decisions) if readable_cases else {}
+    )
     for case in readable_cases:
-        _log_read_if_disciplinary(database, reader, case, findings[case.id])
-    return findings
+        _log_read_if_disciplinary(database, reader, case, findings_by_case_id[case.id])
+    return findings_by_case_id
 
 
-def load_doubts(database: Database, reader: Reader, case: Nomination) -> list[Finding]:
+def load_appraisal_findings(database: Database, reader: Reader, case: Nomination) -> list[Finding]:
     """List the findings that the appraiser should see in addition to the eligibility verdict."""
     doubts = database.final_checks.list_doubts(case, reader.at)
     _log_read_if_disciplinary(database, reader, case, doubts)

@@ -49,9 +49,9 @@ class QuestionWord(NamedTuple):
     letters: str
     marks: tuple[str, ...]
 
-    def matches_word(self, known: "QuestionWord") -> bool:
+    def matches_word(self, name_word: "QuestionWord") -> bool:
         """Return whether the words match, ignoring diacritics if this one was typed without any."""
-        return self.letters == known.letters and self.marks in ((), known.marks)
+        return self.letters == name_word.letters and self.marks in ((), name_word.marks)
 
 
 class NameMatch(NamedTuple):
@@ -75,10 +75,12 @@ def parse_search(
     ``partial_fields`` may be partial (“Sở Văn hóa”) if unambiguous. Of two values for one field, the
     longer or the earlier one counts.
     """
-    number, rest = split_off_decision_number(text)
-    rest, typed_by_token = _replace_dates_with_tokens(rest)
-    typed_words = [typed_by_token.get(token, token) for token in _WORD.findall(unicodedata.normalize("NFC", rest))]
-    words = split_into_words(rest)
+    decision_number, remaining_text = split_off_decision_number(text)
+    remaining_text, typed_dates_by_token = _replace_dates_with_tokens(remaining_text)
+    typed_words = [
+        typed_dates_by_token.get(token, token) for token in _WORD.findall(unicodedata.normalize("NFC", remaining_text))
+    ]
+    words = split_into_words(remaining_text)
     values_by_field, fields_by_position = _read_time(words, today)
 
     matches = sorted(set(_find_name_matches(words, names_by_field, partial_fields)), reverse=True)
@@ -97,13 +99,13 @@ def parse_search(
     # In “ai ký 3217”, the number ends the search and follows the action. Elsewhere it may be a day or a count.
     last_position = len(words) - 1
     follows_act = fields_by_position.get(last_position - 1) == "act" and last_position not in fields_by_position
-    if not number and follows_act and typed_words[last_position].isdecimal():
-        number = typed_words.pop()
+    if not decision_number and follows_act and typed_words[last_position].isdecimal():
+        decision_number = typed_words.pop()
 
     words_with_fields = [(word, fields_by_position.get(position, UNKNOWN)) for position, word in enumerate(typed_words)]
-    if number:
-        values_by_field["number"] = number
-        words_with_fields.append((number, "number"))
+    if decision_number:
+        values_by_field["number"] = decision_number
+        words_with_fields.append((decision_number, "number"))
     return ParsedSearch({field: value for field, value in values_by_field.items() if value}, tuple(words_with_fields))
 
 
@@ -156,15 +158,17 @@ def _find_name_matches(
     words: tuple[QuestionWord, ...], names_by_field: Mapping[str, Names], partial_fields: Collection[str]
 ) -> Iterator[NameMatch]:
     for field, names in names_by_field.items():
-        for value, name in names:
+        for named_id, name in names:
             name_words = split_into_words(name)
             # Users often omit the first word: “Giáo dục” means the Sở Giáo dục và Đào tạo.
             for omitted_count in (0, 1) if field in partial_fields else (0,):
                 for start in range(len(words)):
-                    length = _count_matching_leading_words(words[start:], name_words[omitted_count:])
-                    is_whole = length == len(name_words)
-                    if length and (is_whole or (field in partial_fields and length >= MIN_PARTIAL_NAME_WORDS)):
-                        yield NameMatch(length, is_whole, start, field, value)
+                    matched_word_count = _count_matching_leading_words(words[start:], name_words[omitted_count:])
+                    is_whole = matched_word_count == len(name_words)
+                    if matched_word_count and (
+                        is_whole or (field in partial_fields and matched_word_count >= MIN_PARTIAL_NAME_WORDS)
+                    ):
+                        yield NameMatch(matched_word_count, is_whole, start, field, named_id)
 
 
 MIN_PARTIAL_NAME_WORDS = 2
@@ -191,7 +195,7 @@ _TO_NOW = split_into_words("đến nay")
 
 def _replace_dates_with_tokens(text: str) -> tuple[str, dict[str, str]]:
     """Replace dates (17/12/2026) and months (12/2026) with single words; also return each as it was typed."""
-    typed_by_token: dict[str, str] = {}
+    typed_dates_by_token: dict[str, str] = {}
 
     def replace_date(match: re.Match[str]) -> str:
         day, month, year = match.groups()
@@ -201,10 +205,10 @@ def _replace_dates_with_tokens(text: str) -> tuple[str, dict[str, str]]:
             token = encode_date_range_token(first_day, last_day)
         except ValueError:
             token = f"invalid{match.start()}"
-        typed_by_token[token] = match[0]
+        typed_dates_by_token[token] = match[0]
         return f" {token} "
 
-    return _DAY.sub(replace_date, text), typed_by_token
+    return _DAY.sub(replace_date, text), typed_dates_by_token
 
 
 def _read_time(words: tuple[QuestionWord, ...], today: date) -> tuple[dict[str, str], dict[int, str]]:
@@ -275,12 +279,14 @@ def _read_date_range(
             return first_day, last_day, positions
 
         case [(start_period, start_positions), (end_period, end_positions)]:
-            is_in_order = start_period.span[0] <= end_period.span[0]
+            first_day, _ = start_period.span
+            end_period_start, last_day = end_period.span
+            is_in_order = first_day <= end_period_start
             until_positions = _find_phrase_before(words, end_positions.start, (*_TO, "and"))
             from_positions = _find_phrase_before(words, start_positions.start, (*_FROM, "between"))
             if is_in_order and until_positions and until_positions.start == start_positions.stop:
                 positions = range(start_positions.start - len(from_positions), end_positions.stop)
-                return start_period.span[0], end_period.span[1], positions
+                return first_day, last_day, positions
     return None
 
 

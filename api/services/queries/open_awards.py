@@ -83,9 +83,9 @@ def list_awards_proposable_today(
     now: datetime,
 ) -> list[AwardOpening]:
     """List the awards that the actor's units may propose today, bloc rounds first."""
-    own_unit_ids = actor.without_inherited_roles().scopes(Role.UNIT_OFFICER, now)
+    direct_unit_ids = actor.without_inherited_roles().scopes(Role.UNIT_OFFICER, now)
     active_unit_ids = set(filter(names.is_unit_active, actor.scopes(Role.UNIT_OFFICER, now)))
-    unit_ids = sorted(active_unit_ids, key=lambda unit_id: (unit_id not in own_unit_ids, unit_id))
+    unit_ids = sorted(active_unit_ids, key=lambda unit_id: (unit_id not in direct_unit_ids, unit_id))
     today = to_local_date(now)
     merit = CommendationKind.MERIT
 
@@ -99,10 +99,10 @@ def list_awards_proposable_today(
             openings.append(AwardOpening(unit_id=unit_id, year=round_.year, kind=merit, awards=awards, round=round_))
 
     for unit_id in unit_ids:
-        rules = rulebooks.in_force(queries.get_province_of_unit(unit_id).id)
+        rules_in_force = rulebooks.in_force(queries.get_province_of_unit(unit_id).id)
         unit_kind = names.unit_histories.get_history(unit_id).kind
-        for year, kind in product(rules.list_open_award_years(today), CommendationKind):
-            rulebook = rules.select_rulebook_for_case(kind, year, today)
+        for year, kind in product(rules_in_force.list_open_award_years(today), CommendationKind):
+            rulebook = rules_in_force.select_rulebook_for_case(kind, year, today)
             if awards := list_awards_open_to_unit_kind(unit_kind, rulebook, kind, in_bloc=False):
                 openings.append(AwardOpening(unit_id, year, kind, awards))
     return openings
@@ -116,5 +116,5 @@ def list_awards_open_to_unit_kind(
         rule
         for rule in rulebook.awards
         if is_award_open_to_unit_kind(rule, unit_kind)
-        and any((way[0] is Station.BLOC) is in_bloc for way in rule.ways(commendation_kind).values())
+        and any((route[0] is Station.BLOC) is in_bloc for route in rule.ways(commendation_kind).values())
     )

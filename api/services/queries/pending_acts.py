@@ -34,18 +34,18 @@ def group_pending_tasks(
 ) -> list[PendingAct]:
     """Group tasks with the same act, role and times into one row each, keeping the order."""
     names_by_group: dict[tuple[str, str, datetime, datetime | None], list[str]] = {}
-    sources_by_group: dict[tuple[str, str, datetime, datetime | None], Citation | None] = {}
-    for task, source in deadline_sources.find_clauses_for_tasks(tasks).items():
+    clauses_by_group: dict[tuple[str, str, datetime, datetime | None], Citation | None] = {}
+    for task, clause in deadline_sources.find_clauses_for_tasks(tasks).items():
         name = names.names_by_account_id.get(task.account_id) or names.get_role_scope_name(task.role, task.scope_id)
         group: tuple[str, str, datetime, datetime | None] = (task.act, task.role, task.since, task.until)
         names_by_group.setdefault(group, []).append(name)
-        sources_by_group.setdefault(group, source)
+        clauses_by_group.setdefault(group, clause)
 
     pending_acts = []
-    for group, source in sources_by_group.items():
+    for group, clause in clauses_by_group.items():
         act, role, since, until = group
         people = tuple(dict.fromkeys(names_by_group[group]))
-        pending_acts.append(PendingAct(act=act, role=role, since=since, until=until, people=people, source=source))
+        pending_acts.append(PendingAct(act=act, role=role, since=since, until=until, people=people, source=clause))
     return pending_acts
 
 

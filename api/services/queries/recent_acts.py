@@ -48,15 +48,22 @@ _BULK_ACT_ID = re.compile(r":([0-9a-f]{32}):")
 
 
 def list_recent_acts(database: Database, visibility: Visibility, account_id: str, at: datetime) -> Iterator[RecentAct]:
-    query = HistoryFilter(account_id=account_id, since=at - RECENT_PERIOD, visible_to=visibility.unredacted)
-    lines = database.case_queries.list_audit_entries(query, limit=MAX_ENTRIES).items
+    history_filter = HistoryFilter(account_id=account_id, since=at - RECENT_PERIOD, visible_to=visibility.unredacted)
+    sealed_entries = database.case_queries.list_audit_entries(history_filter, limit=MAX_ENTRIES).items
     # Votes are independent: a later vote does not follow from an earlier one.
-    next_positions = {(line.entry.chain, line.sequence + 1) for line in lines if line.entry.tag != CAST_TAG}
+    next_positions = {
+        (sealed_entry.entry.chain, sealed_entry.sequence + 1)
+        for sealed_entry in sealed_entries
+        if sealed_entry.entry.tag != CAST_TAG
+    }
     next_entries = database.changes.find_entries_by_sequence(next_positions)
 
-    for line in lines:
-        next_entry = next_entries.get((line.entry.chain, line.sequence + 1))
+    for sealed_entry in sealed_entries:
+        next_entry = next_entries.get((sealed_entry.entry.chain, sealed_entry.sequence + 1))
         if next_entry is None:
-            yield RecentAct(line, undone_by=find_undo_act(database.case_queries, line.entry.chain, line.entry.tag))
+            yield RecentAct(
+                sealed_entry,
+                undone_by=find_undo_act(database.case_queries, sealed_entry.entry.chain, sealed_entry.entry.tag),
+            )
         else:
-            yield RecentAct(line, followed_by=NextAct(next_entry.tag, next_entry.at))
+            yield RecentAct(sealed_entry, followed_by=NextAct(next_entry.tag, next_entry.at))

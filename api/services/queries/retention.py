@@ -76,15 +76,15 @@ def find_handover_status(database: Database, rulebooks: Rulebooks, case: Dossier
         is_permanent = _is_retained_permanently(case, rulebooks)
     if not is_permanent:
         return None
-    due = load_retention_periods().compute_handover_deadline(get_dossier_end_date(case).year)
-    return HandoverStatus(due, database.province_settings.find_dossier_handover(case.chain))
+    deadline = load_retention_periods().compute_handover_deadline(get_dossier_end_date(case).year)
+    return HandoverStatus(deadline, database.province_settings.find_dossier_handover(case.chain))
 
 
 def list_missing_papers(case: Dossier, rulebooks: Rulebooks) -> list[str]:
     if isinstance(case, Decision):
         return []
     needed_kinds = rulebooks.of(case).award(case.award_id).papers(case.kind, case.ground_id)
-    present_kinds = {paper.kind for paper in case.dossier}
+    present_kinds = {file.kind for file in case.dossier}
     return [kind for kind in needed_kinds if kind not in present_kinds]
 
 

@@ -43,11 +43,11 @@ def list_acts_barred_by_round(queries: CaseQueries, case: Nomination) -> set[Nom
     if case.stage is not NominationStage.WITHDRAWN or not case.round_id:
         return set()
     round_ = queries.get_round(case.round_id)
-    is_barred = {
+    is_barred_by_act = {
         NominationAct.PROPOSE: not can_unit_still_propose(round_, case.unit_id, case.award_id),
         NominationAct.TAKE_BACK: has_gone_on_without(round_, case),
     }
-    return {act for act in is_barred if is_barred[act]}
+    return {act for act in is_barred_by_act if is_barred_by_act[act]}
 
 
 def list_acts_barred_by_decision(queries: CaseQueries, case: Nomination) -> set[NominationAct]:

@@ -106,7 +106,7 @@ class ActSender:
         return self._queries.get_case(sent_act.chain)
 
     def list_entries(self, sent_act: SentAct) -> list[Entry]:
-        return [sealed.entry for sealed in self._queries.list_chain_entries(sent_act.chain)]
+        return [sealed_entry.entry for sealed_entry in self._queries.list_chain_entries(sent_act.chain)]
 
     def check_no_acts_lost(self, sent_act: SentAct) -> None:
         """Raise StaleRevision if the act's case is known to have lost acts, and awaits its repair."""
@@ -143,11 +143,11 @@ class ActSender:
         try:
             earlier_receipt = None if is_new else await self._find_confirmed_receipt(sent_act)
             receipt = earlier_receipt or await self._send_workflow_update(sent_act, may_repeat=True)
-        except errors.TemporalUnavailable as unavailable:
+        except errors.TemporalUnavailable as outage:
             if confirmed_receipt := await self._find_confirmed_receipt(sent_act):
                 return confirmed_receipt
             if await self.find_receipt_async(sent_act):
-                raise errors.EffectsPending() from unavailable
+                raise errors.EffectsPending() from outage
             raise
 
         await self._wait_for_effects(sent_act)
@@ -272,6 +272,7 @@ def _raise_refusal_or_retry_error(refusal: errors.DomainError, obstacle: Obstacl
 
 
 def _check_receipt_matches_act(receipt: Receipt, sent_act: SentAct) -> Receipt:
+    """Raise IdempotencyKeyReused unless the receipt has the act's tag and its input hash (``asked``), if it has one."""
     request = sent_act.request
     is_same_input = receipt.asked in {"", request.asked} or receipt.asked == request.hash_every_input_field()
     if receipt.tag not in request.possible_audit_tags or not is_same_input:

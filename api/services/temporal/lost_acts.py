@@ -35,7 +35,7 @@ from workflows.messages import MAX_WORKFLOW_TITLE_CHARS
 
 IS_CASE = 'WorkflowType IN ("NominationWorkflow", "BlocRoundWorkflow", "CouncilSessionWorkflow", "DecisionWorkflow")'
 HAS_NUMBER = 'WorkflowType = "DecisionWorkflow" AND Stage IN ("numbered", "issued")'
-ISSUED_CHECKED = 5
+CHECKED_DECISION_COUNT = 5
 """A database loses its newest acts. So if it has lost a number, one of the last decisions to be issued shows it."""
 HISTORIES_AT_ONCE = 4
 RECEIPTS_REMEMBERED = 1_000
@@ -105,10 +105,10 @@ class LossDetector:
             await run_in_threadpool(self._lost_acts.record, acts_in_temporal)
 
             author_id = get_account_id_of_act(receipt.key)
-            own_act = replace(
+            act_of_receipt = replace(
                 acts_in_temporal, receipts=(receipt,), account_ids_by_key={receipt.key: author_id}, decision=None
             )
-            await run_in_threadpool(self._lost_acts.record, own_act)
+            await run_in_threadpool(self._lost_acts.record, act_of_receipt)
         return lost_receipts
 
     async def check_case(self, chain: str) -> None:
@@ -122,12 +122,12 @@ class LossDetector:
         with suppress(RPCError, NotRunning), translate_temporal_errors():
             await self._record_lost_receipts([*self._receipts])
 
-            runs = await self._list_latest_numbered()
-            decisions = await run_in_threadpool(
-                self._queries.find_decisions_by_id, [decision_id for decision_id, _ in runs]
+            decision_and_run_ids = await self._list_latest_numbered()
+            decisions_by_id = await run_in_threadpool(
+                self._queries.find_decisions_by_id, [decision_id for decision_id, _ in decision_and_run_ids]
             )
-            for decision_id, run_id in runs:
-                if decision_id not in decisions or not decisions[decision_id].stage.has_number:
+            for decision_id, run_id in decision_and_run_ids:
+                if decision_id not in decisions_by_id or not decisions_by_id[decision_id].stage.has_number:
                     await self.record_case(f"decision:{decision_id}", run_id)
         if await run_in_threadpool(self._lost_acts.list_unaccepted):
             raise build_acts_lost_error(chain)
@@ -139,7 +139,7 @@ class LossDetector:
 
         # Temporal Cloud has no ORDER BY, and its default order may change.
         close_times = sorted(run.close_time for run in runs if run.close_time)
-        latest_close_times = close_times[-ISSUED_CHECKED:]
+        latest_close_times = close_times[-CHECKED_DECISION_COUNT:]
         latest_runs = [run for run in runs if run.close_time is None or run.close_time in latest_close_times]
         return [(parse_chain(run.id).id, run.run_id) for run in latest_runs]
 
@@ -161,13 +161,15 @@ class LossDetector:
         query = f"{self._own_runs_query} AND {IS_CASE}"
         if ended_after:
             query += f' AND (ExecutionStatus = "Running" OR CloseTime > "{ended_after.isoformat()}")'
-        runs = [(run.id, run.run_id) async for run in self._client.list_workflows(query, rpc_timeout=RPC_LIMIT)]
-        for start in range(0, len(runs), HISTORIES_AT_ONCE):
-            batch = runs[start : start + HISTORIES_AT_ONCE]
+        chains_and_run_ids = [
+            (run.id, run.run_id) async for run in self._client.list_workflows(query, rpc_timeout=RPC_LIMIT)
+        ]
+        for start in range(0, len(chains_and_run_ids), HISTORIES_AT_ONCE):
+            batch = chains_and_run_ids[start : start + HISTORIES_AT_ONCE]
             reads = (self._read_confirmed_acts(chain, run_id) for chain, run_id in batch)
             for confirmed_acts in await asyncio.gather(*reads):
                 yield confirmed_acts
-            self._on_progress("histories", start + len(batch), len(runs))
+            self._on_progress("histories", start + len(batch), len(chains_and_run_ids))
 
     async def _read_confirmed_acts(self, chain: str, run_id: str | None) -> ConfirmedActs:
         """Read from a run's history the receipts of the case's acts, their authors, and the case's title."""
@@ -176,7 +178,7 @@ class LossDetector:
             handle = self._client.get_workflow_handle(chain, run_id=run_id)
             events = [event async for event in handle.fetch_history_events(rpc_timeout=RPC_LIMIT)]
 
-        receipts: dict[str, Receipt] = {}
+        receipts_by_hash: dict[str, Receipt] = {}
         decision = None
         convert = self._client.data_converter.payload_converter.from_payload
         activity_results = (payload for event in events for payload in _list_activity_results(event))
@@ -184,10 +186,10 @@ class LossDetector:
             match value:
                 case {"receipt": _, "decision": _}:
                     recorded_decision: RecordedDecision = convert(payload, RecordedDecision)
-                    receipts[recorded_decision.receipt.hash] = recorded_decision.receipt
+                    receipts_by_hash[recorded_decision.receipt.hash] = recorded_decision.receipt
                     decision = recorded_decision.decision
                 case {"chain": receipt_chain, "sequence": _, "hash": receipt_hash} if receipt_chain == chain:
-                    receipts[receipt_hash] = convert(payload, Receipt)
+                    receipts_by_hash[receipt_hash] = convert(payload, Receipt)
 
         author_ids_by_key = {}
         for event in events:
@@ -203,7 +205,7 @@ class LossDetector:
         return ConfirmedActs(
             chain=chain,
             title=title,
-            receipts=tuple(receipts.values()),
+            receipts=tuple(receipts_by_hash.values()),
             account_ids_by_key=author_ids_by_key,
             decision=decision,
         )
@@ -240,10 +242,10 @@ class LossWatch(PeriodicTask):
     def __init__(self, losses: LossDetector) -> None:
         super().__init__()
         self._losses = losses
-        self._is_in_doubt = True
+        self._needs_full_search = True
 
     async def run_once(self) -> None:
-        self._is_in_doubt |= await self._losses.has_lost_recent_receipt()
-        if self._is_in_doubt:
+        self._needs_full_search |= await self._losses.has_lost_recent_receipt()
+        if self._needs_full_search:
             await self._losses.record_all(ended_after=datetime.now(UTC) - LOOKBACK)
-            self._is_in_doubt = False
+            self._needs_full_search = False

@@ -35,15 +35,19 @@ class MessageRelay(PeriodicTask):
             self._deliver(backlog.sender, is_repeated=pass_counts[backlog] > FIRST_WAIT_PASSES)
             for backlog in due_backlogs
         )
-        failures = dict(zip(due_backlogs, await asyncio.gather(*attempts, return_exceptions=True), strict=True))
+        errors_by_backlog = dict(
+            zip(due_backlogs, await asyncio.gather(*attempts, return_exceptions=True), strict=True)
+        )
 
         # One case that cannot be started must not hold up the others, and an outage must not lengthen the wait.
-        self._pass_counts = {backlog: count for backlog, count in pass_counts.items() if not failures.get(backlog)}
-        if failure := next(filter(None, failures.values()), None):
+        self._pass_counts = {
+            backlog: count for backlog, count in pass_counts.items() if not errors_by_backlog.get(backlog)
+        }
+        if failure := next(filter(None, errors_by_backlog.values()), None):
             raise failure
 
-    async def _deliver(self, sender: str, *, is_repeated: bool) -> None:
-        messages = await run_in_threadpool(self._messages.list_outbox, sender)
+    async def _deliver(self, sender_chain: str, *, is_repeated: bool) -> None:
+        messages = await run_in_threadpool(self._messages.list_outbox, sender_chain)
         last_messages_by_receiver = {message.receiver: message for message in messages}
         for message in last_messages_by_receiver.values():
             await self._repairs.deliver(message)
@@ -51,5 +55,5 @@ class MessageRelay(PeriodicTask):
             await self._repairs.restart_if_lost(messages[0].receiver)
 
 
-def _is_attempt_due(passes: int) -> bool:
-    return passes >= FIRST_WAIT_PASSES and (passes.bit_count() == 1 or passes % LONGEST_WAIT_PASSES == 0)
+def _is_attempt_due(pass_count: int) -> bool:
+    return pass_count >= FIRST_WAIT_PASSES and (pass_count.bit_count() == 1 or pass_count % LONGEST_WAIT_PASSES == 0)

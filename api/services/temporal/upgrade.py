@@ -95,7 +95,7 @@ class RunningCaseUpgrade:
 
             self._run_id = await self._find_running_run_id(chain)
             if not self._run_id:
-                await self._restart(chain, "")
+                await self._restart(chain, run_id="")
                 continue
 
             handle = self._client.get_workflow_handle(chain, run_id=self._run_id)
@@ -109,11 +109,11 @@ class RunningCaseUpgrade:
             return run.run_id if run.status is WorkflowExecutionStatus.RUNNING else ""
         return ""
 
-    async def _is_readable(self, started: HistoryEvent) -> bool:
+    async def _is_readable(self, start_event: HistoryEvent) -> bool:
         """Return whether the run's input decodes, which needs its rules. A wrong key raises PayloadUnreadable."""
         with suppress(RulesMissingFromDatabase):  # `suyton repair` reports it
             if codec := self._client.data_converter.payload_codec:
-                await codec.decode(started.workflow_execution_started_event_attributes.input.payloads)
+                await codec.decode(start_event.workflow_execution_started_event_attributes.input.payloads)
             return True
         return False
 

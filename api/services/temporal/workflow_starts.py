@@ -55,22 +55,25 @@ def find_run_method(case: AnyCase) -> CaseRun:
             return DecisionWorkflow.run
 
 
-def build_workflow_input(stored: StoredCase, queries: CaseQueries, rulebooks: Rulebooks, *, reopens: bool) -> AnyCase:
-    case: NominationCase | RoundCase | DecisionCase
-    match stored:
+def build_workflow_input(
+    stored_case: StoredCase, queries: CaseQueries, rulebooks: Rulebooks, *, reopens: bool
+) -> AnyCase:
+    workflow_input: NominationCase | RoundCase | DecisionCase
+    match stored_case:
         case Nomination():
-            case = NominationCase(stored, rulebooks.of(stored).only([stored.award_id]))
+            workflow_input = NominationCase(stored_case, rulebooks.of(stored_case).only([stored_case.award_id]))
         case BlocRound():
-            case = RoundCase(stored, narrow_rulebook_for_round(rulebooks.of(stored)))
+            workflow_input = RoundCase(stored_case, narrow_rulebook_for_round(rulebooks.of(stored_case)))
         case Sitting():
-            return SittingCase(stored, load_sitting_rulebook(queries, rulebooks, stored))
+            return SittingCase(stored_case, load_sitting_rulebook(queries, rulebooks, stored_case))
         case Decision():
-            rulebook = load_decision_rulebook(queries, rulebooks, stored)
+            rulebook = load_decision_rulebook(queries, rulebooks, stored_case)
             # An annulment reopens nominations with this rulebook, and they may be appraised again.
-            case = DecisionCase(
-                stored, rulebook if stored.is_on_paper or stored.annulled_entries else rulebook.to_vote_on()
+            workflow_input = DecisionCase(
+                stored_case,
+                rulebook if stored_case.is_on_paper or stored_case.annulled_entries else rulebook.to_vote_on(),
             )
-    return case.as_reopened() if reopens else case
+    return workflow_input.as_reopened() if reopens else workflow_input
 
 
 class StartOptions(TypedDict):

@@ -16,23 +16,25 @@ class ActorFormatter:
     language: Language
     names: DisplayNames
 
-    def format_name(self, sealed: SealedEntry, *extra_phrases: str) -> str:
+    def format_name(self, sealed_entry: SealedEntry, *extra_phrases: str) -> str:
         """Name who made the audit entry; for an automatic entry, the person who caused it."""
-        entry = sealed.entry
-        if name := format_entry_actor(self.wording, self.language, sealed, *extra_phrases):
+        entry = sealed_entry.entry
+        if name := format_entry_actor(self.wording, self.language, sealed_entry, *extra_phrases):
             return name
         if entry.role == Role.PROCESS:
-            source = entry.tag.partition(":")[0]  # a reader who may not know who acted there still knows the body
-            label = ("voted_in", source) if source in {Station.BLOC, Station.COUNCIL} else ("role", entry.role)
-            return self.wording.get_label(self.language, *label)
+            acting_body = entry.tag.partition(":")[0]  # a reader who may not know who acted there still knows the body
+            vocabulary_and_code = (
+                ("voted_in", acting_body) if acting_body in {Station.BLOC, Station.COUNCIL} else ("role", entry.role)
+            )
+            return self.wording.get_label(self.language, *vocabulary_and_code)
         if not entry.account_id and entry.role == Role.DRAFT_REVIEWER:  # hidden from this reader
             return self.wording.get_label(self.language, "role", entry.role)
         return ", ".join((entry.account_name or self._say("page.history.destroyed"), *extra_phrases))
 
-    def format_name_and_capacity(self, sealed: SealedEntry) -> str:
+    def format_name_and_capacity(self, sealed_entry: SealedEntry) -> str:
         """Format who did an act, whom they substituted for, and on behalf of which unit or body."""
-        entry = sealed.entry
-        origin = sealed.caused_by or sealed.entry
+        entry = sealed_entry.entry
+        origin = sealed_entry.caused_by or sealed_entry.entry
         absent_account_id = origin.in_place_of if isinstance(origin, Cause) else entry.author.in_place_of
 
         remarks = []
@@ -40,20 +42,24 @@ class ActorFormatter:
             remarks.append(self._say("page.of_parent", parent=self.names.get_unit_name(parent_id)))
         if absent_account_id:
             remarks.append(self._say("page.in_place_of", name=self.names.names_by_account_id[absent_account_id]))
-        is_entered_for_signer = sealed.signature is not None and bool(sealed.signature.entered_by)
-        if not is_entered_for_signer and (party := self.format_represented_party(sealed)):
+        is_entered_for_signer = sealed_entry.signature is not None and bool(sealed_entry.signature.entered_by)
+        if not is_entered_for_signer and (party := self.format_represented_party(sealed_entry)):
             remarks.append(self._say("page.on_behalf_of", scope=party))
-        return self.format_name(sealed, *remarks)
+        return self.format_name(sealed_entry, *remarks)
 
-    def format_represented_party(self, sealed: SealedEntry) -> str:
+    def format_represented_party(self, sealed_entry: SealedEntry) -> str:
         """Name on whose behalf an act was done or, for a signature, on whose behalf the signer signed."""
-        signature = sealed.signature
-        by = sealed.caused_by or sealed.entry
+        signature = sealed_entry.signature
+        origin = sealed_entry.caused_by or sealed_entry.entry
         if signature and signature.entered_by:
             is_current = signature.status is SignatureStatus.CURRENT
             return self.names.names_by_account_id.get(signature.on_behalf_of, "") if is_current else ""
-        is_own_vote = by.role == Role.COUNCIL_MEMBER and by.on_behalf_of == by.account_id
-        return self.names.get_role_scope_name(by.role, by.on_behalf_of) if by.on_behalf_of and not is_own_vote else ""
+        is_own_vote = origin.role == Role.COUNCIL_MEMBER and origin.on_behalf_of == origin.account_id
+        return (
+            self.names.get_role_scope_name(origin.role, origin.on_behalf_of)
+            if origin.on_behalf_of and not is_own_vote
+            else ""
+        )
 
-    def _say(self, key: str, /, **facts: object) -> str:
-        return self.wording.format_message(self.language, key, **facts)
+    def _say(self, key: str, /, **params: object) -> str:
+        return self.wording.format_message(self.language, key, **params)

@@ -35,14 +35,16 @@ def format_refusal_facts(wording: Wording, language: Language, facts: Mapping[st
     return formatted_facts
 
 
-def _format_changes_since_print(wording: Wording, language: Language, changes_json: str, count: int) -> str:
-    changes = [
+def _format_changes_since_print(wording: Wording, language: Language, changes_json: str, change_count: int) -> str:
+    change_texts = [
         wording.format_message(language, f"draft_change.{change['what']}", **change)
         for change in json.loads(changes_json)
     ]
-    if count > len(changes):
-        changes.append(wording.format_message(language, "draft_change.more", count=count - len(changes)))
-    return "; ".join(changes)
+    if change_count > len(change_texts):
+        change_texts.append(
+            wording.format_message(language, "draft_change.more", count=change_count - len(change_texts))
+        )
+    return "; ".join(change_texts)
 
 
 def format_cell_errors(wording: Wording, language: Language, errors_json: str) -> list[str]:
@@ -59,22 +61,22 @@ def format_findings(wording: Wording, language: Language, findings_json: str) ->
     ]
 
 
-def format_finding(wording: Wording, language: Language, code: str, facts: Mapping[str, str]) -> str:
-    return wording.format_message(language, f"finding.{code}", **facts)
+def format_finding(wording: Wording, language: Language, code: str, params: Mapping[str, str]) -> str:
+    return wording.format_message(language, f"finding.{code}", **params)
 
 
-def format_what_would_change_finding(wording: Wording, language: Language, change: str) -> str:
-    head, facts = parse_needed_fact_code(change)
-    key = f"change.{head}"
-    return wording.format_message(language, key, **facts) if wording.has_message(language, key) else change
+def format_what_would_change_finding(wording: Wording, language: Language, needed_fact_code: str) -> str:
+    fact_kind, params = parse_needed_fact_code(needed_fact_code)
+    key = f"change.{fact_kind}"
+    return wording.format_message(language, key, **params) if wording.has_message(language, key) else needed_fact_code
 
 
-def format_lacking_fact(wording: Wording, language: Language, change: str) -> str:
+def format_lacking_fact(wording: Wording, language: Language, needed_fact_code: str) -> str:
     """Format a fact that a nominee still lacks for a suggested award. An attestation gets its own wording."""
-    head, facts = parse_needed_fact_code(change)
-    if head == "attestation":
-        return wording.format_message(language, "lacking.attestation", **facts)
-    return format_what_would_change_finding(wording, language, change)
+    fact_kind, params = parse_needed_fact_code(needed_fact_code)
+    if fact_kind == "attestation":
+        return wording.format_message(language, "lacking.attestation", **params)
+    return format_what_would_change_finding(wording, language, needed_fact_code)
 
 
 def format_entry_actor(wording: Wording, language: Language, audit_entry: SealedEntry, *details: str) -> str:
@@ -106,7 +108,9 @@ def format_signer_and_entered_by(
 def format_entry_cause(wording: Wording, language: Language, cause: Cause, *details: str) -> str:
     """Format who caused an automatic audit entry, with the votes and the decision number if any.
 
-    ``details`` follow the person's name, unless the cause has a message of its own in the wording.
+    ``details`` follow the person's name, unless the cause has a message of its own in the wording. ``cause.of`` is
+    the
+    number of voters.
     """
     has_vote_count = cause.of is not None
     votes_text = wording.format_message(language, "cause.votes", **vars(cause)) if has_vote_count else ""
@@ -151,7 +155,7 @@ _FACT_VOCABULARIES = (
 _WORD = re.compile(rf"(?<![\w-])(?:{'|'.join(_PHRASES)}|[a-z_][a-z0-9_]*)(?![\w-])")
 
 
-def translate_fact_used_by_rule(wording: Wording, language: Language, used: str) -> str:
+def translate_fact_used_by_rule(wording: Wording, language: Language, fact_text: str) -> str:
     """Translate a fact that a rule used, such as ``rating 2023: excellent``."""
 
     def translate_match(match: re.Match[str]) -> str:
@@ -163,4 +167,4 @@ def translate_fact_used_by_rule(wording: Wording, language: Language, used: str)
         labels = (wording.get_label(language, vocabulary, word) for vocabulary in vocabularies)
         return next((label for label in labels if label != word), word)
 
-    return _WORD.sub(translate_match, used)
+    return _WORD.sub(translate_match, fact_text)

@@ -18,19 +18,21 @@ class ReturnLine:
     """The words of the person who returned or resubmitted the dossier."""
 
 
-def describe_return(last_return: DossierReturn, actors: ActorFormatter) -> Iterator[ReturnLine]:
-    wording = actors.wording
-    language = actors.language
+def describe_return(last_return: DossierReturn, actor_formatter: ActorFormatter) -> Iterator[ReturnLine]:
+    wording = actor_formatter.wording
+    language = actor_formatter.language
     say = partial(wording.format_message, language)
 
-    returned = last_return.returned.entry
-    reason = wording.translate_stored_reason(language, returned.reason)
-    returned_by = say("page.to_bring.returned_by", who=actors.format_name(last_return.returned), at=returned.at)
+    return_entry = last_return.returned.entry
+    reason = wording.translate_stored_reason(language, return_entry.reason)
+    returned_by = say(
+        "page.to_bring.returned_by", who=actor_formatter.format_name(last_return.returned), at=return_entry.at
+    )
     yield ReturnLine("returned_by", returned_by, quote=reason or None)
 
-    requested_papers = last_return.requested_papers
-    if requested_papers and reason != say("retold.papers_to_bring", papers=requested_papers):
-        yield ReturnLine("asked_for", say("page.to_bring.asked_for", kinds=requested_papers))
+    requested_kinds = last_return.requested_papers
+    if requested_kinds and reason != say("retold.papers_to_bring", papers=requested_kinds):
+        yield ReturnLine("asked_for", say("page.to_bring.asked_for", kinds=requested_kinds))
 
     if last_return.resubmitted:
         yield from _describe_resubmission(last_return, last_return.resubmitted.entry, wording, language)
@@ -45,19 +47,19 @@ def _describe_resubmission(
     remark = wording.translate_stored_reason(language, resubmission.reason)
     yield ReturnLine("sent_again", say("page.to_bring.sent_again", at=resubmission.at), quote=remark or None)
 
-    new_kinds = dict.fromkeys(paper.kind for paper in last_return.new_papers)
+    new_kinds = dict.fromkeys(file.kind for file in last_return.new_papers)
     if new_kinds:
         yield ReturnLine("new_papers", say("page.to_bring.new_papers", kinds=",".join(new_kinds)))
     else:
         yield ReturnLine("no_new_paper", say("page.to_bring.no_new_paper"))
 
     if last_return.removed_papers:
-        names = ", ".join(paper.name for paper in last_return.removed_papers)
+        names = ", ".join(file.name for file in last_return.removed_papers)
         yield ReturnLine("removed_files", f"{label('fact', 'removed_files')}: {names}")
 
-    kept_kinds = [kind for kind in last_return.requested_papers.split(", ") if kind and kind not in new_kinds]
-    if kept_kinds and new_kinds:
-        yield ReturnLine("not_replaced", say("page.to_bring.not_replaced", kinds=",".join(kept_kinds)))
+    unreplaced_kinds = [kind for kind in last_return.requested_papers.split(", ") if kind and kind not in new_kinds]
+    if unreplaced_kinds and new_kinds:
+        yield ReturnLine("not_replaced", say("page.to_bring.not_replaced", kinds=",".join(unreplaced_kinds)))
 
     if last_return.changed_texts:
         texts = "; ".join(label("changed_text", name) for name in last_return.changed_texts.split(", "))

@@ -72,16 +72,16 @@ def format_status(
 ) -> str:
     """Format a case's status: its stage, unless it is on hold, missed the ballot, is in review or is not issued."""
     label = partial(wording.get_label, language)
-    reader = "unit" if is_own else "office"
+    audience = "unit" if is_own else "office"
     if case.is_held and not case.is_closed:
-        return label(f"outcome.{reader}", "held" if case.open_holds else "hold_confirmed")
+        return label(f"outcome.{audience}", "held" if case.open_holds else "hold_confirmed")
     if is_off_ballot:
         return wording.format_message(language, "page.nomination.off_ballot")
     if summary.is_draft_in_review:
-        return label(f"stage.{reader}", "in_review")
+        return label(f"stage.{audience}", "in_review")
     if summary.grant and not summary.grant.is_issued:
         return label("stage.decision", "signed")
-    return label(f"stage.{reader}", case.stage)
+    return label(f"stage.{audience}", case.stage)
 
 
 def format_unmet_conditions(wording: Wording, language: Language, summary: CaseSummary) -> str:
@@ -122,7 +122,10 @@ def list_grant_lines(wording: Wording, language: Language, grant: AwardGrant) ->
 
 
 def format_vote(wording: Wording, language: Language, vote: VoteResult) -> str:
-    """Format a vote: the votes in favour, other non-zero counts, the date, and the result unless it is a pass."""
+    """Format a vote: the votes in favour, other non-zero counts, the date, and the result unless it is a pass.
+
+    ``vote.of`` is the number of voting members.
+    """
     say = partial(wording.format_message, language)
     other_counts = {
         "no": vote.no,
@@ -144,14 +147,14 @@ def format_vote(wording: Wording, language: Language, vote: VoteResult) -> str:
     return " · ".join(parts)
 
 
-def format_unclear_conditions(wording: Wording, language: Language, unclear: PassWithUnprovenConditions) -> str:
-    names = []
-    for code in unclear.needed_facts:
-        kind, parts = parse_needed_fact_code(code)
-        if kind == "paper" and len(unclear.needed_facts) > 1:
+def format_unclear_conditions(wording: Wording, language: Language, unproven_pass: PassWithUnprovenConditions) -> str:
+    condition_names = []
+    for code in unproven_pass.needed_facts:
+        kind, params = parse_needed_fact_code(code)
+        if kind == "paper" and len(unproven_pass.needed_facts) > 1:
             continue  # a confirmation paper is only a way to prove the conditions that stand beside it
         if kind == FactKind.ATTESTATION:
-            names.append(wording.format_message(language, "summary.attestation", **parts))
+            condition_names.append(wording.format_message(language, "summary.attestation", **params))
         else:
-            names.append(format_what_would_change_finding(wording, language, code))
-    return "; ".join(names) or wording.format_message(language, "summary.unclear_unnamed")
+            condition_names.append(format_what_would_change_finding(wording, language, code))
+    return "; ".join(condition_names) or wording.format_message(language, "summary.unclear_unnamed")

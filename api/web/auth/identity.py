@@ -143,8 +143,8 @@ def _identify_by_cookie(request: Request, now: datetime) -> Identity | None:
 
     # Background reads by JavaScript do not extend the session.
     is_navigation = request.headers.get("sec-fetch-dest", "document") == "document"
-    is_use = is_navigation or request.method not in READ_METHODS
-    if identity and identity.session and is_use and _is_last_use_outdated(identity.session.used_at, now):
+    extends_session = is_navigation or request.method not in READ_METHODS
+    if identity and identity.session and extends_session and _is_last_use_outdated(identity.session.used_at, now):
         container.database.credentials.record_last_use(secret, now)
     return identity
 
@@ -167,8 +167,9 @@ def _identify_by_token(
     if token.reads_only and not is_read_only_post and request.method not in READ_METHODS:
         raise TokenReadsOnly()
     # A token may be limited to one collection, which is the path segment after /api/v1/.
-    if token.only and f"{request.url.path}/".split("/")[3] != token.only:
-        raise TokenNarrow(only=token.only)
+    allowed_collection = token.only
+    if allowed_collection and f"{request.url.path}/".split("/")[3] != allowed_collection:
+        raise TokenNarrow(only=allowed_collection)
     return identity
 
 
@@ -189,11 +190,11 @@ async def authenticate_with_password(request: Request, login: str, password: str
     credentials = container.database.credentials
     limits = container.sign_in_limits
     device_cookie = _read_cookie(request, DEVICE_COOKIE)
-    device = await run_in_threadpool(credentials.verify_device_cookie, login, device_cookie)
+    device_id = await run_in_threadpool(credentials.verify_device_cookie, login, device_cookie)
 
-    async with limits.limit_password_attempt(login.strip().lower(), ip_address, device):
+    async with limits.limit_password_attempt(login.strip().lower(), ip_address, device_id):
         check_password = partial(credentials.authenticate_by_password, login, password, at)
-        account = await to_thread.run_sync(check_password, limiter=limits.places)
+        account = await to_thread.run_sync(check_password, limiter=limits.password_checks)
         if account is None:
             # Never log the typed login: some users type their password there.
             account_id = await run_in_threadpool(credentials.find_id_by_login, login) or "unknown"

@@ -81,7 +81,7 @@ async def test_what_was_published_is_listed_and_nothing_else(visitor):
 
 async def test_a_rate_limited_caller_learns_when_to_retry(visitor, app, monkeypatch):
     limits: PublicLimits = app.state.container.public_limits
-    monkeypatch.setattr(limits.questions, "consume_token", RateLimit(2, 60.0).consume_token)
+    monkeypatch.setattr(limits.lookups, "consume_token", RateLimit(2, 60.0).consume_token)
     answers = [await visitor.get(f"{API}/verify/{ISSUED}") for _ in range(3)]
     assert [answer.status_code for answer in answers] == [200, 200, 429]
     assert int(answers[-1].headers["retry-after"]) == 60
