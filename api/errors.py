@@ -152,7 +152,7 @@ class ExportsBusy(ApiFault):
     status = 503
 
 
-API_ERROR_STATUSES = {fault.code: fault.status for fault in ApiFault.__subclasses__()}
+API_ERROR_STATUSES = {error_class.code: error_class.status for error_class in ApiFault.__subclasses__()}
 
 
 def get_http_status(error: errors.DomainError) -> int:

@@ -21,25 +21,32 @@ from suyton.domain.rules.allowance import Allowance, AllowanceScope, IfExceeded
 
 router = APIRouter(tags=["nominations"], route_class=JsonRoute)
 
-_CASE = examples.NOMINATION
-_ALLOWANCE = Allowance(
+_EXAMPLE_CASE = examples.NOMINATION
+_EXAMPLE_ALLOWANCE = Allowance(
     id="bloc_quota",
-    award_id=_CASE.award_id,
+    award_id=_EXAMPLE_CASE.award_id,
     source="Quy chế của khối",
     per=AllowanceScope.BLOC,
     number=1,
     if_exceeded=IfExceeded.WARN,
 )
-_STATUS = AllowanceStatus(_ALLOWANCE, 1, 2, holds_place=True, is_over=True, needs_reason=True, is_refused=False)
-_OVER = CaseOverAllowance(
-    nomination_id=_CASE.id, title=_CASE.title, unit_id=_CASE.unit_id, stage=_CASE.stage, status=_STATUS, reason=None
+_EXAMPLE_STATUS = AllowanceStatus(
+    _EXAMPLE_ALLOWANCE, 1, 2, holds_place=True, is_over=True, needs_reason=True, is_refused=False
+)
+_EXAMPLE_CASE_OVER_ALLOWANCE = CaseOverAllowance(
+    nomination_id=_EXAMPLE_CASE.id,
+    title=_EXAMPLE_CASE.title,
+    unit_id=_EXAMPLE_CASE.unit_id,
+    stage=_EXAMPLE_CASE.stage,
+    status=_EXAMPLE_STATUS,
+    reason=None,
 )
 
 
 @router.get(
     "/nominations/{nomination_id}/allowances",
     summary="A nomination's allowances",
-    responses=describe_list(_STATUS, errors.Unknown),
+    responses=describe_list(_EXAMPLE_STATUS, errors.Unknown),
 )
 def list_nomination_allowances(
     nomination_id: str, visibility: CallerVisibility, queries: CaseQueriesDep, database: DatabaseDep, page: OptionalPage
@@ -53,7 +60,7 @@ def list_nomination_allowances(
     "/allowances/preview",
     summary="The allowances of a nomination before it is sent",
     responses=describe_list(
-        _STATUS,
+        _EXAMPLE_STATUS,
         errors.NotAuthorised,
         errors.AlreadyProposed,
         errors.AwardUnknown,
@@ -72,7 +79,11 @@ def preview_allowances(
     return Listed(items=allowances.list_draft_allowances(database, draft))
 
 
-@router.get("/allowances/exceeded", summary="Nominations over an allowance", responses=describe_list(_OVER))
+@router.get(
+    "/allowances/exceeded",
+    summary="Nominations over an allowance",
+    responses=describe_list(_EXAMPLE_CASE_OVER_ALLOWANCE),
+)
 def list_cases_over_allowance(
     caller: SignedIn,
     province_id: CallerProvince,

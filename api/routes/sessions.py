@@ -20,9 +20,9 @@ from suyton.domain import errors
 
 router = APIRouter(tags=["sign-in"], route_class=JsonRoute)
 
-_TOKEN = TokenIssued.from_token_info("st_…", examples.TOKEN)
-_SESSION = {"account": examples.ACCOUNT, "csrf": "b7c1…", "expires_at": "2023-12-27T19:30:00Z"}
-_ME = {"account": examples.ACCOUNT, "appointments": [examples.APPOINTMENT]}
+_EXAMPLE_TOKEN = TokenIssued.from_token_info("st_…", examples.TOKEN)
+_EXAMPLE_SESSION = {"account": examples.ACCOUNT, "csrf": "b7c1…", "expires_at": "2023-12-27T19:30:00Z"}
+_EXAMPLE_ME = {"account": examples.ACCOUNT, "appointments": [examples.APPOINTMENT]}
 
 PASSWORD_SIGN_IN_ERRORS = (SignInRefused, errors.AccountRequiresPasskey, TooManyAttempts)
 
@@ -40,7 +40,7 @@ async def _authenticate_by_password(request: Request, credentials: SignIn | Prog
     name="open_session",
     summary="Sign in with a browser's session",
     status_code=201,
-    responses=describe(_SESSION, *PASSWORD_SIGN_IN_ERRORS, status=201),
+    responses=describe(_EXAMPLE_SESSION, *PASSWORD_SIGN_IN_ERRORS, status=201),
 )
 async def sign_in_with_session(
     body: SignIn, request: Request, response: Response, container: AppContainer
@@ -65,7 +65,7 @@ def sign_out_of_session(caller: SignedIn, request: Request, response: Response) 
     end_browser_session(request, response)
 
 
-@router.get("/me", name="me", summary="Who I am, and the appointments I hold now", responses=describe(_ME))
+@router.get("/me", name="me", summary="Who I am, and the appointments I hold now", responses=describe(_EXAMPLE_ME))
 def get_current_user(caller: SignedIn) -> Me:
     """Get the caller's account and current appointments."""
     appointments = [appointment for appointment in caller.actor.appointments if appointment.is_live(caller.at)]
@@ -77,7 +77,7 @@ def get_current_user(caller: SignedIn) -> Me:
     name="issue_token",
     summary="Get a token for a program",
     status_code=201,
-    responses=describe(_TOKEN, *PASSWORD_SIGN_IN_ERRORS, status=201),
+    responses=describe(_EXAMPLE_TOKEN, *PASSWORD_SIGN_IN_ERRORS, status=201),
 )
 async def issue_api_token(
     body: ProgramSignIn, request: Request, response: Response, container: AppContainer
@@ -107,7 +107,7 @@ def _issue_api_token_for_account(
     name="join_program",
     summary="Get the token of a program with its own account",
     status_code=201,
-    responses=describe(_TOKEN, errors.LinkUsed, status=201),
+    responses=describe(_EXAMPLE_TOKEN, errors.LinkUsed, status=201),
 )
 def redeem_link_for_api_token(body: ProgramJoining, response: Response, container: AppContainer) -> TokenIssued:
     """Redeem an account's single-use invitation link for an API token.

@@ -69,9 +69,9 @@ async def describe_case_workflow(client: Client, queries: CaseQueries, case: Sto
     return replace(workflow, status=await run_in_threadpool(read_stored_status, queries, case), is_from_database=True)
 
 
-_CHAIN = examples.NOMINATION.chain
+_EXAMPLE_CHAIN = examples.NOMINATION.chain
 _EXAMPLE = WorkflowShown(
-    workflow_id=_CHAIN,
+    workflow_id=_EXAMPLE_CHAIN,
     run_id="019b1c5e-7d4a-7c3e-9d55-3f1f0c5e3b1f",
     is_running=True,
     started_at=examples.AT,
@@ -82,7 +82,7 @@ _EXAMPLE = WorkflowShown(
         waits_for="the standing body to appraise the dossier",
         awaited=(
             Task(
-                subject=_CHAIN,
+                subject=_EXAMPLE_CHAIN,
                 act="pass_appraisal",
                 role=Role.STANDING_OFFICER,
                 scope_id="so-noi-vu",
@@ -91,7 +91,7 @@ _EXAMPLE = WorkflowShown(
         ),
         lies_with="",
         last_act=Receipt(
-            chain=_CHAIN,
+            chain=_EXAMPLE_CHAIN,
             sequence=3,
             key="p:1",
             tag="bloc:nomination:reported",

@@ -1,7 +1,7 @@
 """Load the rules that a sitting or a decision follows, from the rulebooks of its cases."""
 
+import itertools
 from collections.abc import Iterable, Mapping, Sequence
-from itertools import chain
 
 from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.domain.decision.state import Decision
@@ -30,7 +30,7 @@ def list_rules_of_agendas(
     for sitting in sittings:
         award_and_case_ids = ((item.award_id, item.nomination_id) for item in sitting.all_items)
         ids_per_sitting.append(_list_first_id_of_each_group(award_and_case_ids))
-    cases_by_id = queries.find_nominations_by_id(chain.from_iterable(ids_per_sitting))
+    cases_by_id = queries.find_nominations_by_id(itertools.chain.from_iterable(ids_per_sitting))
 
     rules_per_sitting = []
     for case_ids in ids_per_sitting:
@@ -51,7 +51,7 @@ def load_decision_rulebooks(
 ) -> Mapping[str, Rulebook]:
     """Map each decision's id to its rulebook, with one query. A draft whose nominations are not stored is left out."""
     case_ids_by_decision_id = {decision.id: _list_first_recipient_of_each_kind(decision) for decision in decisions}
-    cases_by_id = queries.find_nominations_by_id(chain.from_iterable(case_ids_by_decision_id.values()))
+    cases_by_id = queries.find_nominations_by_id(itertools.chain.from_iterable(case_ids_by_decision_id.values()))
 
     rulebooks_by_decision_id = {}
     for decision in decisions:

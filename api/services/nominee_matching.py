@@ -33,7 +33,7 @@ from suyton.domain.units.organisation import Province, UnitHistories
 
 
 @dataclass(frozen=True)
-class TypedNominee:
+class SubmittedNominee:
     """A candidature whose nominee is given by name and details."""
 
     candidature: Candidature
@@ -125,11 +125,11 @@ class NomineeFinder:
             {unit.unit_id: filter(None, unit.all_names) for unit in units if unit.is_active_on(self._today)}
         )
 
-    def find_one(self, nominee: TypedNominee) -> NomineeMatch:
+    def find_one(self, nominee: SubmittedNominee) -> NomineeMatch:
         self.load_records([nominee])
         return self.find(nominee)
 
-    def load_records(self, nominees: Iterable[TypedNominee]) -> None:
+    def load_records(self, nominees: Iterable[SubmittedNominee]) -> None:
         """Load at once the records that `find` needs for these nominees."""
         identities = set()
         for nominee in nominees:
@@ -140,14 +140,14 @@ class NomineeFinder:
 
     def remember(self, candidature: Candidature) -> None:
         """Add a spreadsheet row's details to the cached record, so that later rows are compared with them."""
-        record_from_row = build_new_record(TypedNominee(candidature, states_workplace=True).to_identity(), "", ())
+        record_from_row = build_new_record(SubmittedNominee(candidature, states_workplace=True).to_identity(), "", ())
         record_id = candidature.subject_id
         cached_record = self._candidates.by_id.get(record_id) or replace(record_from_row, id=record_id)
         birth = max(cached_record.birth, record_from_row.birth, key=len)
         staff_number = cached_record.staff_number or record_from_row.staff_number
         self._candidates.add(replace(cached_record, birth=birth, staff_number=staff_number))
 
-    def find(self, nominee: TypedNominee) -> NomineeMatch:
+    def find(self, nominee: SubmittedNominee) -> NomineeMatch:
         """Match a nominee against the records of the proposing unit, or else of the nominee's home unit."""
         candidature = nominee.candidature
         name = candidature.subject_name
@@ -168,7 +168,7 @@ class NomineeFinder:
     def fill_from_record(self, candidature: Candidature) -> Candidature:
         """Complete a candidature that names its record by id; raise SubjectElsewhere if the actor may not read it."""
         if candidature.home_unit_id:
-            candidature = self._set_home_unit(TypedNominee(candidature, states_workplace=True)).candidature
+            candidature = self._set_home_unit(SubmittedNominee(candidature, states_workplace=True)).candidature
         if candidature.is_other_unit_itself:
             return candidature
         if candidature.record_unit_id not in self._readable_unit_ids:
@@ -187,7 +187,7 @@ class NomineeFinder:
             return self._as_proposer_itself(replace(candidature, subject_id=""))
         candidature_without_id = replace(candidature, subject_id="", subject_name=name)
         if is_other_record and home_unit.find_unit_that_is_nominee(candidature_without_id, self._unit_names):
-            return self._set_home_unit(TypedNominee(candidature_without_id, states_workplace=True)).candidature
+            return self._set_home_unit(SubmittedNominee(candidature_without_id, states_workplace=True)).candidature
 
         if record is None or not is_record_in_unit:
             return candidature
@@ -218,7 +218,7 @@ class NomineeFinder:
             )
         return replace(candidature, subject_name="", workplace="", particulars=particulars)
 
-    def _set_home_unit(self, nominee: TypedNominee) -> TypedNominee:
+    def _set_home_unit(self, nominee: SubmittedNominee) -> SubmittedNominee:
         """Set the nominee's home unit.
 
         Use the unit that was given. Otherwise use a unit named in the nominee's name or workplace, if the award
@@ -254,7 +254,7 @@ class NomineeFinder:
             return False
         return True
 
-    def _match(self, nominee: TypedNominee) -> NomineeMatch:
+    def _match(self, nominee: SubmittedNominee) -> NomineeMatch:
         """Match the nominee against the records of their unit."""
         identity = nominee.to_identity()
         similar_records = self._candidates.list_for(identity)
@@ -303,7 +303,7 @@ def may_be_on_record_at(database: Database, candidature: Candidature, unit_id: s
     """Return whether a person or household without a record in their own unit may have one in ``unit_id``."""
     if candidature.subject_kind not in NON_UNIT_SUBJECT_KINDS:
         return False
-    identity_at_home = TypedNominee(candidature, states_workplace=True).to_identity()
+    identity_at_home = SubmittedNominee(candidature, states_workplace=True).to_identity()
     identity_in_unit = replace(identity_at_home, unit_id=unit_id)
     candidates = database.subject_records.load_candidates({identity_at_home, identity_in_unit})
     if candidature.subject_id in candidates.by_id:

@@ -60,9 +60,9 @@ def find_signature_log_entry(database: Database, paper_status: PaperStanding) ->
     return None
 
 
-def find_paper_status_by_code(queries: CaseQueries, typed_code: str) -> PaperStanding | None:
+def find_paper_status_by_code(queries: CaseQueries, submitted_code: str) -> PaperStanding | None:
     """Look up a paper by its printed code; None if the code is unknown or the paper is not issued."""
-    code = parse_lookup_code(typed_code)
+    code = parse_lookup_code(submitted_code)
     decision = queries.find_issued_decision_by_code(code) if code else None
     return load_paper_status(queries, decision) if decision else None
 

@@ -124,9 +124,9 @@ def _read_nominee_details(submitted_values: Mapping[str, str], kind: SubjectKind
     )
 
 
-def suggest_fix_for_all_caps_name(candidature: Candidature | Nomination, typed_name: str) -> str:
+def suggest_fix_for_all_caps_name(candidature: Candidature | Nomination, submitted_name: str) -> str:
     """Return the usual spelling of a name typed in capitals; "" if it needs no fix or a record supplies the name."""
-    name = " ".join(typed_name.split())
+    name = " ".join(submitted_name.split())
     if strip_namesake_suffix(candidature.subject_name) != strip_namesake_suffix(name):
         return ""
     fixed_name = fix_all_caps(name, is_person=candidature.subject_kind in NON_UNIT_SUBJECT_KINDS)

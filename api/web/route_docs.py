@@ -9,21 +9,24 @@ from typing import Any
 from fastapi.routing import APIRoute
 from pydantic_core import to_jsonable_python
 
-from api import errors as faults
+from api import errors as api_errors
 from suyton.domain import errors
 
-Error = type[errors.DomainError] | type[faults.ApiFault]
+Error = type[errors.DomainError] | type[api_errors.ApiFault]
 ResponseDocs = dict[int | str, dict[str, Any]]
 
-STATUSES = faults.REFUSAL_STATUSES | faults.API_ERROR_STATUSES
-_ERRORS: dict[str, Error] = {**errors.ALL_ERRORS, **{fault.code: fault for fault in faults.ApiFault.__subclasses__()}}
+STATUSES = api_errors.REFUSAL_STATUSES | api_errors.API_ERROR_STATUSES
+_ERRORS: dict[str, Error] = {
+    **errors.ALL_ERRORS,
+    **{error_class.code: error_class for error_class in api_errors.ApiFault.__subclasses__()},
+}
 
-IDEMPOTENCY_ERRORS = (faults.IdempotencyKeyMissing, errors.IdempotencyKeyReused, faults.CsrfMissing)
+IDEMPOTENCY_ERRORS = (api_errors.IdempotencyKeyMissing, errors.IdempotencyKeyReused, api_errors.CsrfMissing)
 DATABASE_ACT_ERRORS = (*IDEMPOTENCY_ERRORS, errors.NotAuthorised, errors.Unknown)
 """The errors of any act, with or without a workflow."""
 WORKFLOW_ACT_ERRORS = (
     *DATABASE_ACT_ERRORS,
-    faults.TokenReadsOnly,
+    api_errors.TokenReadsOnly,
     errors.AccountRequiresPasskey,
     errors.WrongStage,
     errors.StepMissing,
@@ -35,7 +38,12 @@ WORKFLOW_ACT_ERRORS = (
     errors.TemporalUnavailable,
     errors.EffectsPending,
 )
-UPLOAD_ERRORS = (faults.RequestRefused, faults.RequestTooLarge, faults.RequestTooSlow, faults.CharsetRefused)
+UPLOAD_ERRORS = (
+    api_errors.RequestRefused,
+    api_errors.RequestTooLarge,
+    api_errors.RequestTooSlow,
+    api_errors.CharsetRefused,
+)
 
 
 def describe(example: Any, *error_classes: Error, status: int = 200) -> ResponseDocs:

@@ -5,7 +5,7 @@ from collections.abc import Collection, Mapping, Sequence
 
 from api.features.list_import.context import ImportContext
 from api.features.list_import.import_steps import NEW, AmbiguousName
-from api.services.nominee_matching import NomineeFinder, NomineeMatch, TypedNominee
+from api.services.nominee_matching import NomineeFinder, NomineeMatch, SubmittedNominee
 from suyton.domain.names import canonicalize_name, is_same_name
 from suyton.domain.nomination.candidature import Candidature
 from suyton.domain.record.fact_acts import Subject
@@ -16,7 +16,7 @@ class RowMatcher:
     """Matches rows to records in order. Unless they name one, rows that differ in workplace or post are two nominees."""
 
     def __init__(
-        self, ctx: ImportContext, finder: NomineeFinder, rows: Collection[TypedNominee], answers: Mapping[str, str]
+        self, ctx: ImportContext, finder: NomineeFinder, rows: Collection[SubmittedNominee], answers: Mapping[str, str]
     ) -> None:
         self.questions: dict[str, AmbiguousName] = {}
         self._finder = finder
@@ -42,7 +42,7 @@ class RowMatcher:
         self._matched_record_ids = claimants_by_record_id.keys() - self._contested_ids
         """The records that some row is known to mean."""
 
-    def match_row(self, row: TypedNominee) -> Candidature | None:
+    def match_row(self, row: SubmittedNominee) -> Candidature | None:
         """Return the row's candidature, linked to an existing or new record; None until the user says who is meant."""
         match = self._finder.find(row)
         record = self._find_certain_record(row, match)
@@ -54,7 +54,7 @@ class RowMatcher:
             self._posts[candidature.subject_id].append(candidature.particulars.post)
         return candidature
 
-    def _find_certain_record(self, row: TypedNominee, match: NomineeMatch) -> Subject | None:
+    def _find_certain_record(self, row: SubmittedNominee, match: NomineeMatch) -> Subject | None:
         """Find the record that certainly is the row's nominee, also comparing posts; None if there is doubt."""
         nominee = match.as_new
         for record in (*match.matches, *match.namesakes):

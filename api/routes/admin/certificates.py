@@ -30,9 +30,9 @@ from suyton.domain.decision.certificates import BoundCertificate, Unbind
 
 certificates_router = APIRouter(prefix="/certificates", tags=["certificates"], route_class=JsonRoute)
 
-_CERTIFICATE = f"certificate:{examples.CERTIFICATE.certificate.fingerprint}"
-_CERTIFICATE_EXAMPLE = vars(examples.CERTIFICATE) | {"problem": None}
-_certificate_receipt = partial(examples.example_receipt, _CERTIFICATE)
+_EXAMPLE_CHAIN = f"certificate:{examples.CERTIFICATE.certificate.fingerprint}"
+_EXAMPLE_CERTIFICATE = vars(examples.CERTIFICATE) | {"problem": None}
+_certificate_receipt = partial(examples.example_receipt, _EXAMPLE_CHAIN)
 
 
 def _find_certificate_problem(
@@ -54,7 +54,7 @@ def _list_certificates(request: Request, caller: SignedIn, container: AppContain
     return certificates
 
 
-@certificates_router.get("", summary="Who signs with which certificate", responses=describe_list(_CERTIFICATE_EXAMPLE))
+@certificates_router.get("", summary="Who signs with which certificate", responses=describe_list(_EXAMPLE_CERTIFICATE))
 def list_signing_certificates(
     request: Request, caller: SignedIn, container: AppContainer, page: OptionalPage
 ) -> Listed[CertificateShown]:
@@ -149,7 +149,7 @@ async def try_signing_certificate(
     return await signing.verify_test_page(actor, key, certificate, signed_page)
 
 
-_AUTHORITY = {
+_EXAMPLE_AUTHORITY = {
     "name": "Cơ quan chứng thực số chuyên dùng Chính phủ",
     "valid_to": "2034-05-01T00:00:00Z",
     "revocations_from": "2026-12-20T00:00:00Z",
@@ -159,14 +159,14 @@ _AUTHORITY = {
     "fetched_at": None,
     "problem": "",
 }
-_FETCHING = {
+_EXAMPLE_FETCH_STATUS = {
     "is_fetching": True,
     "sources": [
         RevocationSource(
             examples.HASH,
             SourceKind.CRL,
             "http://ca.example.vn/ca.crl",
-            str(_AUTHORITY["name"]),
+            str(_EXAMPLE_AUTHORITY["name"]),
             tried_at=examples.AT,
             failure=FetchFailure.HTTP_STATUS,
             http_status=404,
@@ -179,7 +179,7 @@ _FETCHING = {
     "/revocation-fetching",
     name="revocation_fetching",
     summary="Whether revocation data is fetched, and with what result",
-    responses=describe(_FETCHING, errors.Unknown),
+    responses=describe(_EXAMPLE_FETCH_STATUS, errors.Unknown),
 )
 def get_revocation_fetch_status(caller: SignedIn, database: DatabaseDep) -> RevocationFetching:
     """List each source URL with its last attempt and last success. For administrators."""
@@ -194,7 +194,7 @@ def get_revocation_fetch_status(caller: SignedIn, database: DatabaseDep) -> Revo
     "/authorities",
     name="authorities",
     summary="Whose certificates are trusted, and until when",
-    responses=describe_list(_AUTHORITY, errors.Unknown),
+    responses=describe_list(_EXAMPLE_AUTHORITY, errors.Unknown),
 )
 def list_certificate_authorities(caller: SignedIn, container: AppContainer, page: OptionalPage) -> Listed[Authority]:
     """List the trusted authorities, uploaded or installed on the server. For administrators.

@@ -162,7 +162,12 @@ class CaseOpener:
         """Raise if the nominee may have been taken for a namesake, only for lack of details on that record."""
         if omitted_fields:
             fill_proposal_defaults(
-                self._database, self._rulebooks, actor, submitted_candidature, omitted_fields, doubt_new_details=True
+                self._database,
+                self._rulebooks,
+                actor,
+                submitted_candidature,
+                omitted_fields,
+                new_details_are_ambiguous=True,
             )
 
     def _declare_facts(

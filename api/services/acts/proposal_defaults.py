@@ -4,7 +4,7 @@ from collections.abc import Collection
 from dataclasses import replace
 from datetime import UTC, datetime
 
-from api.services.nominee_matching import NomineeFinder, TypedNominee
+from api.services.nominee_matching import NomineeFinder, SubmittedNominee
 from api.services.proposal_parsing import match_achievement
 from api.services.queries.open_awards import can_unit_still_propose
 from api.services.years import get_year_under_review
@@ -33,12 +33,12 @@ def fill_proposal_defaults(
     candidature: Candidature,
     omitted_fields: Collection[str],
     *,
-    doubt_new_details: bool = False,
+    new_details_are_ambiguous: bool = False,
 ) -> Candidature:
     """Fill in omitted fields; raise NotAuthorised, UnitNeeded, BlocNotAcceptingNominations, PossibleNamesake, AwardUnknown, RouteUnknown or AwardOnlyForBlocUnits.
 
     The defaults are the actor's only unit, the achievement's year or the year under review, the bloc's open round, the
-    award's only options, and the subject with the given name in the unit's records. With ``doubt_new_details``, a record
+    award's only options, and the subject with the given name in the unit's records. With ``new_details_are_ambiguous``, a record
     that lacks the given birth or staff number counts as a possible namesake.
     """
     now = datetime.now(UTC)
@@ -79,7 +79,10 @@ def fill_proposal_defaults(
         at=now,
     )
     candidature = _fill_nominee(
-        finder, fill_in_only_allowed_kinds(candidature, award_rule, omitted_fields), omitted_fields, doubt_new_details
+        finder,
+        fill_in_only_allowed_kinds(candidature, award_rule, omitted_fields),
+        omitted_fields,
+        new_details_are_ambiguous,
     )
     if candidature.round_id or candidature.home_unit_id or not route_begins_in_bloc(candidature, award_rule):
         # The default year depends on the commendation type, which was filled in only just above.
@@ -109,7 +112,7 @@ def _build_round_error_facts(database: Database, unit_id: str, year: int) -> dic
 
 
 def _fill_nominee(
-    finder: NomineeFinder, candidature: Candidature, omitted_fields: Collection[str], doubt_new_details: bool
+    finder: NomineeFinder, candidature: Candidature, omitted_fields: Collection[str], new_details_are_ambiguous: bool
 ) -> Candidature:
     """Link the candidature to its nominee's record; raise PossibleNamesake if the match is uncertain.
 
@@ -122,12 +125,12 @@ def _fill_nominee(
         return finder.fill_from_record(candidature)
 
     name = " ".join(candidature.subject_name.split())
-    match = finder.find_one(TypedNominee(replace(candidature, subject_name=name), states_workplace=False))
+    match = finder.find_one(SubmittedNominee(replace(candidature, subject_name=name), states_workplace=False))
     has_new_details = any(
         len(candidature.birth) > len(record.birth) or (candidature.staff_number and not record.staff_number)
         for record in match.matches
     )
-    if not (match.is_in_doubt or (doubt_new_details and has_new_details)):
+    if not (match.is_in_doubt or (new_details_are_ambiguous and has_new_details)):
         return match.candidature
 
     identifying_details = (candidature.birth, candidature.staff_number, candidature.home_unit_id)

@@ -29,10 +29,10 @@ class ActWarnings:
     language: Language
     moves: MoveWarnings
 
-    def list_for_proposal(self, receipt: Receipt, *, typed_name: str, summary: str) -> tuple[WarningShown, ...]:
+    def list_for_proposal(self, receipt: Receipt, *, submitted_name: str, summary: str) -> tuple[WarningShown, ...]:
         case = self.sources.case_queries.get_nomination(receipt.id)
         warnings = []
-        if usual_spelling := suggest_fix_for_all_caps_name(case, typed_name):
+        if usual_spelling := suggest_fix_for_all_caps_name(case, submitted_name):
             warnings.append(self._build_warning("name_in_capitals", better=usual_spelling))
         if lacks_occupation(case):
             warnings.append(self._build_warning("occupation_missing"))

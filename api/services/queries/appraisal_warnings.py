@@ -83,13 +83,13 @@ class AppraisalWarnings:
 
         for consultation in case.consultations:
             if consultation.answer is AgencyAnswer.NEGATIVE:
-                answer = self._say(
+                opinion_text = self._say(
                     "page.nomination.answered",
                     at=consultation.answered_at or consultation.asked_at,
                     agency=consultation.agency_name,
                     answer=consultation.answer,
                 )
-                yield WarningShown("agency_objected", f"{answer} {consultation.remark}".strip())
+                yield WarningShown("agency_objected", f"{opinion_text} {consultation.remark}".strip())
 
         if last_day := find_unconfirmed_last_day(case, rulebook):
             yield WarningShown("unconfirmed_last_day", self._say("page.unconfirmed_last_day", day=last_day))
@@ -171,16 +171,16 @@ class AppraisalWarnings:
             sentences = [self._say("allowance.over" if status.holds_place else "allowance.full")]
             if status.is_refused or status.needs_reason:
                 sentences.append(self._say("allowance.refused" if status.is_refused else "allowance.needs_reason"))
-            rule = status.allowance
-            use = self._say(
+            allowance = status.allowance
+            usage_text = self._say(
                 "allowance.used",
                 used=status.used,
                 size=status.size,
-                per=rule.per,
-                recipients=rule.recipients,
-                variant=rule.recipients or "all",
+                per=allowance.per,
+                recipients=allowance.recipients,
+                variant=allowance.recipients or "all",
             )
-            yield WarningShown("over_allowance", " ".join([*sentences, use]))
+            yield WarningShown("over_allowance", " ".join([*sentences, usage_text]))
 
     def _say(self, key: str, /, **params: object) -> str:
         return self.wording.format_message(self.language, key, **params)

@@ -48,7 +48,7 @@ def list_award_suggestions(
                 options_by_award_id[rule.id] = (candidature, rule, opening)
 
     existing_cases = queries.find_nominations_by_id(
-        [candidature.nomination_id for candidature, _, _ in options_by_award_id.values()]
+        [candidature.nomination_id for candidature, _rule, _opening in options_by_award_id.values()]
     )
     proposed_award_ids = {
         case.award_id
@@ -62,10 +62,12 @@ def list_award_suggestions(
             Claim(award_id, nominee.year, nominee.kind, on=today),
             choose_nomination_rulebook(rulebooks, candidature, opening.round or province, today),
         )
-        for award_id, (candidature, _, opening) in options_by_award_id.items()
+        for award_id, (candidature, _rule, opening) in options_by_award_id.items()
         if award_id not in proposed_award_ids
     )
-    bloc_award_ids = {award_id for award_id, (_, _, opening) in options_by_award_id.items() if opening.round}
+    bloc_award_ids = {
+        award_id for award_id, (_candidature, _rule, opening) in options_by_award_id.items() if opening.round
+    }
 
     suggestions = []
     for fit in suggest_awards(record, claims, bloc_award_ids):

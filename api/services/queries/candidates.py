@@ -30,6 +30,7 @@ class CandidateProfile:
     score: Decimal | None = None
     """The score adopted by the bloc; only units have one."""
     place: int = 0
+    """The rank of that score in the bloc, from 1; 0 without a score."""
     distinction: str = ""
     """A suffix for the name, such as `` (1985)``, if a namesake has the same details."""
     has_own_citation: bool = False
@@ -90,6 +91,7 @@ class CandidateExit:
     """How and when a candidate left the ballot while it was open."""
 
     way: Aside
+    """The manner in which it left, such as a withdrawal."""
     at: datetime
     is_displaced: bool = False
 

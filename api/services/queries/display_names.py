@@ -18,9 +18,9 @@ class DisplayNames:
     """Cached display names of units, blocs, bodies and people. Unknown ids are shown as is."""
 
     def __init__(
-        self, queries: CaseQueries, accounts: Accounts, today: date, name_role: Callable[[str], str] | None = None
+        self, queries: CaseQueries, accounts: Accounts, today: date, get_role_label: Callable[[str], str] | None = None
     ) -> None:
-        self._name_role = name_role
+        self._get_role_label = get_role_label
         self._queries = queries
         self._accounts = accounts
         self._today = today
@@ -113,7 +113,7 @@ class DisplayNames:
     @cached_property
     def names_by_account_id(self) -> dict[str, str]:
         """Map account ids to names; namesakes get their unit, role or username in brackets."""
-        return self._accounts.list_labels_by_id(end_of_day(self._today), self._name_role)
+        return self._accounts.list_labels_by_id(end_of_day(self._today), self._get_role_label)
 
     @cached_property
     def _body_names_by_id(self) -> dict[str, str]:

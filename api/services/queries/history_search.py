@@ -55,6 +55,8 @@ class QuestionWord(NamedTuple):
 
 
 class NameMatch(NamedTuple):
+    """A run of ``length`` words from position ``start`` that matches a name, whose id is ``value``."""
+
     length: int
     is_whole: bool
     start: int

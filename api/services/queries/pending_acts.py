@@ -19,6 +19,7 @@ class PendingAct:
     role: str
     since: datetime
     until: datetime | None
+    """The deadline; None if there is none."""
     people: tuple[str, ...]
     """The names of the units, bodies or people who have to act."""
     source: Citation | None = None

@@ -29,6 +29,7 @@ class RecentAct:
     """An act, and what followed it."""
 
     line: SealedEntry
+    """The act's audit entry."""
     undone_by: str = ""
     """The act that would undo it now; empty if it cannot be undone."""
     followed_by: NextAct | None = None

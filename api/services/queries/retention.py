@@ -66,6 +66,7 @@ class HandoverStatus:
     due: date
     """The deadline for the handover."""
     taken: Handover | None
+    """The handover in which the archive took the dossier; None if that is still to come."""
 
 
 def find_handover_status(database: Database, rulebooks: Rulebooks, case: Dossier) -> HandoverStatus | None:

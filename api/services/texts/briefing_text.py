@@ -25,7 +25,10 @@ def format_unusual_fact(wording: Wording, language: Language, fact: UnusualFact)
 
 
 def format_details(wording: Wording, language: Language, fact: UnusualFact) -> str:
-    """Say what the service has found, and who was concerned."""
+    """Say what the service has found, and who was concerned.
+
+    ``fact.by`` is normally a name. For corrected scores, it holds the scores as they were stored.
+    """
     say = partial(wording.format_message, language)
     sentences = [format_finding(wording, language, finding.code, dict(finding.facts)) for finding in fact.findings]
     if violation := fact.violation:
