@@ -39,8 +39,8 @@ class StoryPlayer:
         self._echo = echo
         self.wording = Wording.load()
         self._began_at = site.fetch_server_time()
-        self.done = 0
-        self.found_done = 0
+        self.new_act_count = 0
+        self.earlier_act_count = 0
 
     def sign_in_users(self, logins: Iterable[str]) -> None:
         """Sign these users in ahead of a step that has a short deadline."""
@@ -87,10 +87,10 @@ class StoryPlayer:
 
     def _print_act(self, receipt: Json, login: str, message: str) -> None:
         at = parse_utc_timestamp(receipt.get("at") or receipt["cast_at"])
-        is_old = at < self._began_at
-        self.found_done += is_old
-        self.done += not is_old
-        mark = "đã có" if is_old else "  ✓  "
+        was_done_before = at < self._began_at
+        self.earlier_act_count += was_done_before
+        self.new_act_count += not was_done_before
+        mark = "đã có" if was_done_before else "  ✓  "
         self._echo(f"{at.astimezone(HANOI):%H:%M:%S} {mark} {message} · {login}")
 
 

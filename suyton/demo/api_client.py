@@ -30,8 +30,8 @@ class Site(ServiceConnection):
 
     def close(self) -> None:
         try:
-            for person in self._people.values():
-                person.sign_out()
+            for user in self._people.values():
+                user.sign_out()
         except (NoAnswer, Refused):
             pass  # the service is unavailable; the tokens expire within a day
         finally:
@@ -48,8 +48,8 @@ class Site(ServiceConnection):
         return SiteUser(self, token["token"], token["id"])
 
     def fetch_server_time(self) -> datetime:
-        answer = self.answer("GET", "/awards", params={"year": 2023})
-        return parsedate_to_datetime(answer.headers["date"]).astimezone(UTC)
+        response = self.answer("GET", "/awards", params={"year": 2023})
+        return parsedate_to_datetime(response.headers["date"]).astimezone(UTC)
 
 
 class SiteUser:

@@ -18,19 +18,28 @@ from suyton.demo.story_file import Story, read_story
 from suyton.domain.movement.movement import is_end_of_running_movement
 from suyton.wording import Language, Wording
 
-SUBMITS = "so-van-hoa"
-VOTES = "uy-vien-01"
-SIGNS = "pho-chu-tich"
-AUDITS = "kiem-toan"
+UNIT_OFFICER_LOGIN = "so-van-hoa"
+COUNCIL_MEMBER_LOGIN = "uy-vien-01"
+SIGNER_LOGIN = "pho-chu-tich"
+AUDITOR_LOGIN = "kiem-toan"
 TASKS_WIDTH = 56
 """The width of the column of tasks, which keeps a line of the console within 100 characters."""
-FEATURED_LOGINS = (SUBMITS, "pho-khoi", "so-noi-vu", "thu-ky", VOTES, SIGNS, RECORDS_CLERK, AUDITS)
+FEATURED_LOGINS = (
+    UNIT_OFFICER_LOGIN,
+    "pho-khoi",
+    "so-noi-vu",
+    "thu-ky",
+    COUNCIL_MEMBER_LOGIN,
+    SIGNER_LOGIN,
+    RECORDS_CLERK,
+    AUDITOR_LOGIN,
+)
 """Logins worth a look, in the order in which a case comes to them."""
 
 SUGGESTED_ACTIONS = {
-    "submit": {"unit": SUBMITS},
-    "sign": {"signer": SIGNS, "clerk": RECORDS_CLERK},
-    "audit": {"auditor": AUDITS},
+    "submit": {"unit": UNIT_OFFICER_LOGIN},
+    "sign": {"signer": SIGNER_LOGIN, "clerk": RECORDS_CLERK},
+    "audit": {"auditor": AUDITOR_LOGIN},
 }
 
 
@@ -47,14 +56,14 @@ class DemoTour:
     def __init__(
         self,
         site: Site,
-        pages: Mapping[str, str],
+        urls_by_page: Mapping[str, str],
         language: Language,
         *,
         is_stopped: Callable[[], bool] = lambda: False,
         echo: Echo = partial(print, flush=True),
     ) -> None:
         self._site = site
-        self._pages = pages
+        self._urls_by_page = urls_by_page
         self._language = language
         self._is_stopped = is_stopped
         self._echo = echo
@@ -63,9 +72,11 @@ class DemoTour:
 
     def play_demo_stories(self) -> bool:
         """Play the stories and return whether all went as expected; raise Stopped during a shutdown."""
-        self._print_line(self._format_console_text("early", login=SUBMITS, password=self._province.initial_password))
+        self._print_line(
+            self._format_console_text("early", login=UNIT_OFFICER_LOGIN, password=self._province.initial_password)
+        )
         self._print_line(f"\n{self._format_console_text('playing')}")
-        self._print_line(self._format_console_text("watch", address=self._pages["temporal"]))
+        self._print_line(self._format_console_text("watch", address=self._urls_by_page["temporal"]))
         story = read_story(STORY_FILES["bac-kan-2023"])
         started_at = time.monotonic()
 
@@ -89,7 +100,7 @@ class DemoTour:
     def print_demo_guide(self, *, has_cases: bool = True) -> None:
         """Print the URLs, logins and things to try; raise Stopped during a shutdown."""
         user_rows = list(self._describe_demo_users())
-        lines = list(format_page_urls(self._pages, self._format_console_text))
+        lines = list(format_page_urls(self._urls_by_page, self._format_console_text))
         lines.append(f"\n{self._format_console_text('people', password=self._province.initial_password)}")
         lines += _format_aligned_columns(user_rows)
 
@@ -128,7 +139,7 @@ class DemoTour:
                 continue
             due_tasks = [task for task in tasks if not _is_too_early(task)]
             task_labels = ", ".join(dict.fromkeys(map(self._format_task_label, due_tasks)))
-            no_task_key = AUDITS if login == AUDITS else "nothing"
+            no_task_key = AUDITOR_LOGIN if login == AUDITOR_LOGIN else "nothing"
             first_line, *further_lines = wrap(
                 task_labels or self._format_console_text(f"waits.{no_task_key}"), TASKS_WIDTH
             )
@@ -137,11 +148,11 @@ class DemoTour:
 
     def _format_task_label(self, task: Json) -> str:
         act = task["act"]
-        short = self._wording.get_label(self._language, "todo", act)
-        return short if short != act else self._wording.get_label(self._language, "act", act)
+        short_label = self._wording.get_label(self._language, "todo", act)
+        return short_label if short_label != act else self._wording.get_label(self._language, "act", act)
 
-    def _format_console_text(self, key: str, **facts: object) -> str:
-        return self._wording.format_message(self._language, f"console.{key}", **facts)
+    def _format_console_text(self, key: str, **params: object) -> str:
+        return self._wording.format_message(self._language, f"console.{key}", **params)
 
     def _print_line(self, line: str) -> None:
         self._raise_if_stopped()
@@ -163,16 +174,16 @@ class StepOnlyPlayer(StoryPlayer):
         self._on_step(name)
 
 
-def format_page_urls(pages: Mapping[str, str], translate: Callable[..., str]) -> Iterator[str]:
+def format_page_urls(urls_by_page: Mapping[str, str], translate: Callable[..., str]) -> Iterator[str]:
     yield f"\n{translate('to_open')}"
-    yield from _format_aligned_columns((translate(f"page.{name}"), url) for name, url in pages.items())
+    yield from _format_aligned_columns((translate(f"page.{name}"), url) for name, url in urls_by_page.items())
 
 
 def _format_aligned_columns(rows: Iterable[tuple[str, ...]]) -> Iterator[str]:
-    lines = list(rows)
-    widths = [max(map(len, column)) for column in zip(*lines, strict=True)]
-    before = ""
-    for first, *others in lines:
-        cells = ("" if first == before else first, *others)
+    row_list = list(rows)
+    widths = [max(map(len, column)) for column in zip(*row_list, strict=True)]
+    previous_first_cell = ""
+    for first_cell, *other_cells in row_list:
+        cells = ("" if first_cell == previous_first_cell else first_cell, *other_cells)
         yield "  " + "  ".join(map(str.ljust, cells, widths)).rstrip()
-        before = first
+        previous_first_cell = first_cell

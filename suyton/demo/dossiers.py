@@ -89,7 +89,9 @@ def cycle_nomination_variants(awards: Iterable[Json]) -> Iterator[PossibleClaim]
     claims_by_award = {award["id"]: cycle(_list_nomination_variants(award)) for award in awards}
     weights = {award_id: AWARD_PERCENTAGES.get(award_id, 1) for award_id in claims_by_award}
     for turn in cycle(range(max(weights.values()))):
-        yield from (next(way) for award_id, way in claims_by_award.items() if turn < weights[award_id])
+        yield from (
+            next(award_claims) for award_id, award_claims in claims_by_award.items() if turn < weights[award_id]
+        )
 
 
 def _list_nomination_variants(award: Json) -> Iterator[PossibleClaim]:
@@ -113,32 +115,34 @@ def _list_nomination_variants(award: Json) -> Iterator[PossibleClaim]:
 
 def get_award_route(award: Json, kind: str, *, within: bool) -> Json:
     """Return the award's route for this type of commendation; ``within`` prefers the route for nominees in a unit."""
-    routes = {route["within"]: route for route in award["routes"] if route["kind"] == kind}
-    preferred_route: Json = routes.get(within, routes[False])
+    routes_by_within = {route["within"]: route for route in award["routes"] if route["kind"] == kind}
+    preferred_route: Json = routes_by_within.get(within, routes_by_within[False])
     return preferred_route
 
 
 def generate_dossiers(
-    seed: int, count: int, claims: Iterator[PossibleClaim], units: Sequence[str], known: DemoNominees
+    seed: int, dossier_count: int, claims: Iterator[PossibleClaim], unit_ids: Sequence[str], demo_nominees: DemoNominees
 ) -> list[Dossier]:
     """Generate demo nominations spread evenly over the units; every second one gets a scripted event."""
     rng = Random(f"season:{seed}")  # noqa: S311 (a game, no secret)
-    person_names = rng.sample(list(generate_person_names()), count)
+    person_names = rng.sample(list(generate_person_names()), dossier_count)
     fates = cycle(rng.sample(list(Fate)[1:], len(Fate) - 1))
-    counts_by_unit_id = dict.fromkeys(rng.sample(units, len(units)), 0)
+    counts_by_unit_id = dict.fromkeys(rng.sample(unit_ids, len(unit_ids)), 0)
     taken_nominations: set[tuple[str, str, str]] = set()
     dossiers: list[Dossier] = []
 
     for claim in claims:
         number = len(dossiers)
-        if number == count:
+        if number == dossier_count:
             break
 
         # Take the unit with the fewest dossiers that can still propose somebody for this award.
         free_subjects = (
             (unit_id, subject_name)
             for unit_id in sorted(counts_by_unit_id, key=counts_by_unit_id.__getitem__)
-            for subject_name in _list_nominable_subjects(claim, known.get_unit_subjects(unit_id), person_names[number])
+            for subject_name in _list_nominable_subjects(
+                claim, demo_nominees.get_unit_subjects(unit_id), person_names[number]
+            )
             if (claim.award_id, unit_id, subject_name) not in taken_nominations
         )
         unit_id, subject_name = next(free_subjects, ("", ""))
@@ -147,7 +151,9 @@ def generate_dossiers(
 
         counts_by_unit_id[unit_id] += 1
         taken_nominations.add((claim.award_id, unit_id, subject_name))
-        deed = _invent_achievement(claim, known.get_unit_subjects(unit_id), subject_name, f"{seed}:{number}", known)
+        deed = _invent_achievement(
+            claim, demo_nominees.get_unit_subjects(unit_id), subject_name, f"{seed}:{number}", demo_nominees
+        )
         fate = next(fates) if number % 2 else Fate.NOTHING
         dossiers.append(
             Dossier(number=number, claim=claim, unit_id=unit_id, subject_name=subject_name, deed=deed, fate=fate)
@@ -155,34 +161,36 @@ def generate_dossiers(
     return dossiers
 
 
-def _list_nominable_subjects(claim: PossibleClaim, unit: UnitSubjects, name: str) -> tuple[str, ...]:
+def _list_nominable_subjects(claim: PossibleClaim, unit_subjects: UnitSubjects, person_name: str) -> tuple[str, ...]:
     """List the nominee names that a unit can propose for this award and kind of nominee.
 
     An empty string in the result means that the unit nominates itself.
     """
-    title = "bà" if name.split()[1] in FEMALE_MIDDLE_NAMES else "ông"
+    honorific = "bà" if person_name.split()[1] in FEMALE_MIDDLE_NAMES else "ông"
     match claim.subject_kind, claim.award_id:
         case "individual", _:
-            return (f"{title.capitalize()} {name}",)
+            return (f"{honorific.capitalize()} {person_name}",)
         case "household", _:
-            return (f"Hộ gia đình {title} {name}",) if unit.villages else ()
+            return (f"Hộ gia đình {honorific} {person_name}",) if unit_subjects.villages else ()
         case "enterprise", _:
-            return unit.enterprises
+            return unit_subjects.enterprises
         case _, "cultural_village":
-            return unit.villages
+            return unit_subjects.villages
         case _, "exemplary_commune":
-            return ("",) if unit.villages else ()
-    return ("",) if claim.units_alone else ("", *unit.parts)
+            return ("",) if unit_subjects.villages else ()
+    return ("",) if claim.units_alone else ("", *unit_subjects.parts)
 
 
-def _invent_achievement(claim: PossibleClaim, unit: UnitSubjects, subject: str, seed: str, known: DemoNominees) -> str:
+def _invent_achievement(
+    claim: PossibleClaim, unit_subjects: UnitSubjects, subject_name: str, seed: str, demo_nominees: DemoNominees
+) -> str:
     if claim.kind == "sudden":
-        return known.invent_achievement("sudden", seed)
+        return demo_nominees.invent_achievement("sudden", seed)
     if claim.subject_kind != "collective":
-        return known.invent_achievement(claim.subject_kind, seed)
-    if subject:
-        return known.invent_achievement("village" if subject in unit.villages else "part", seed)
-    return known.invent_achievement("collective", seed, unit.unit_id)
+        return demo_nominees.invent_achievement(claim.subject_kind, seed)
+    if subject_name:
+        return demo_nominees.invent_achievement("village" if subject_name in unit_subjects.villages else "part", seed)
+    return demo_nominees.invent_achievement("collective", seed, unit_subjects.unit_id)
 
 
 def generate_person_names() -> Iterator[str]:

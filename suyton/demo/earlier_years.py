@@ -76,26 +76,28 @@ def _invent_unit_year(unit: Unit, position: int, year: int) -> Iterator[ListedFa
     is_excellent = (year + position) % 6 != 0
     yield Rating(year, RatingLevel.EXCELLENT if is_excellent else RatingLevel.GOOD)
     if (year + position) % 6 == 5:
-        yield _invent_honour("provincial_certificate_of_merit", year, "UBND tỉnh")
+        yield _invent_honour("provincial_certificate_of_merit", year, deciding_body="UBND tỉnh")
     elif is_excellent:
-        yield _invent_honour("excellent_labour_collective", year, "UBND tỉnh")
+        yield _invent_honour("excellent_labour_collective", year, deciding_body="UBND tỉnh")
     else:
-        yield _invent_honour("advanced_labour_collective", year, unit.name)
+        yield _invent_honour("advanced_labour_collective", year, deciding_body=unit.name)
 
 
 def _invent_person_year(
     unit: Unit, person: SubjectIdentity, year: int, is_excellent: bool, topic: str
 ) -> Iterator[ListedFact]:
     yield Rating(year, RatingLevel.EXCELLENT if is_excellent else RatingLevel.GOOD)
-    yield _invent_honour("grassroots_emulation_fighter" if is_excellent else "advanced_worker", year, unit.name)
+    yield _invent_honour(
+        "grassroots_emulation_fighter" if is_excellent else "advanced_worker", year, deciding_body=unit.name
+    )
     if topic:
         name = f"{topic} ({person.staff_number})"
         yield Initiative(build_initiative_id(name, unit.id), name, "provincial", date(year, 12, 31))
 
 
-def _invent_honour(award_id: str, year: int, body: str) -> Honour:
-    number = f"{(year * len(award_id) + len(body)) % 900 + 100}/QĐ"
-    return Honour(award_id, year, decision_number=number, decided_on=date(year, 12, 20), decided_by=body)
+def _invent_honour(award_id: str, year: int, deciding_body: str) -> Honour:
+    number = f"{(year * len(award_id) + len(deciding_body)) % 900 + 100}/QĐ"
+    return Honour(award_id, year, decision_number=number, decided_on=date(year, 12, 20), decided_by=deciding_body)
 
 
 def format_history_as_csv(rows: Sequence[HistoryRow], units: Sequence[Unit]) -> bytes:
@@ -122,16 +124,20 @@ def format_history_as_csv(rows: Sequence[HistoryRow], units: Sequence[Unit]) -> 
     return text.getvalue().encode("utf-8-sig")
 
 
-def import_demo_history(database: Database, store: DocumentStore, demo: ProvinceFile, last_year: int) -> None:
+def import_demo_history(database: Database, store: DocumentStore, province_file: ProvinceFile, last_year: int) -> None:
     """Import the years up to ``last_year`` as the standing body, synchronously, since no worker is running yet."""
     imports = database.history_imports
-    rows = invent_history(demo.units, last_year)
-    file = store.put(BytesIO(format_history_as_csv(rows, demo.units)), "text/csv", "khen-thuong.csv", "history_list")
-    plan = imports.plan_import(rows, demo.province.standing_body_id, range(last_year - YEARS + 1, last_year + 1))
+    rows = invent_history(province_file.units, last_year)
+    file = store.put(
+        BytesIO(format_history_as_csv(rows, province_file.units)), "text/csv", "khen-thuong.csv", "history_list"
+    )
+    plan = imports.plan_import(
+        rows, province_file.province.standing_body_id, range(last_year - YEARS + 1, last_year + 1)
+    )
 
-    officer = database.accounts.get_actor(demo.get_role_holder_login(Role.STANDING_OFFICER))
+    officer = database.accounts.get_actor(province_file.get_role_holder_login(Role.STANDING_OFFICER))
     import_act = Act("demo-history", officer, datetime.now(UTC))
-    imports.start_import(IMPORT_ID, demo.province, file, encode_batches(plan.changes), store, import_act)
+    imports.start_import(IMPORT_ID, province_file.province, file, encode_batches(plan.changes), store, import_act)
 
     batch_number: int | None = 0
     while batch_number is not None:

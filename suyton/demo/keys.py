@@ -26,18 +26,18 @@ PASSWORD = "suyton-demo"  # noqa: S105 (printed at every start; it opens the dem
 CERTIFICATE_LIFETIME = timedelta(days=3650)
 
 
-def create_demo_keys_and_ca(keys: Path, trust: Path, holders: Mapping[str, str]) -> None:
-    """Create the CA and a key for each of ``holders`` (id to name), keeping the files that already exist."""
-    keys.mkdir(mode=0o700, parents=True, exist_ok=True)
+def create_demo_keys_and_ca(keys_dir: Path, trust_dir: Path, names_by_holder_id: Mapping[str, str]) -> None:
+    """Create the CA and a key for each holder, keeping the files that already exist."""
+    keys_dir.mkdir(mode=0o700, parents=True, exist_ok=True)
     for subfolder in (ROOTS, CRLS):
-        (trust / subfolder).mkdir(parents=True, exist_ok=True)
+        (trust_dir / subfolder).mkdir(parents=True, exist_ok=True)
 
-    authority = _load_or_create_authority(keys, trust)
-    for holder_id, name in holders.items():
-        if not (key_file := build_key_path(keys, holder_id)).exists():
+    authority = _load_or_create_authority(keys_dir, trust_dir)
+    for holder_id, name in names_by_holder_id.items():
+        if not (key_file := build_key_path(keys_dir, holder_id)).exists():
             _write_file_atomically(key_file, _issue_pkcs12_key_bundle(authority, name), mode=0o600)
             _write_file_atomically(
-                build_certificate_path(keys, holder_id), _extract_certificate_pem(key_file), mode=0o644
+                build_certificate_path(keys_dir, holder_id), _extract_certificate_pem(key_file), mode=0o644
             )
         if not (picture_file := key_file.with_suffix(".png")).exists():
             is_seal = holder_id.startswith(SEAL_HOLDER_PREFIX)
@@ -45,13 +45,13 @@ def create_demo_keys_and_ca(keys: Path, trust: Path, holders: Mapping[str, str])
             _write_file_atomically(picture_file, png, mode=0o644)
 
 
-def build_key_path(keys: Path, holder: str) -> Path:
+def build_key_path(keys_dir: Path, holder_id: str) -> Path:
     """Build the path of a holder's key file, replacing colons, which some file systems forbid."""
-    return keys / f"{holder.replace(':', '_')}.p12"
+    return keys_dir / f"{holder_id.replace(':', '_')}.p12"
 
 
-def build_certificate_path(keys: Path, holder: str) -> Path:
-    return build_key_path(keys, holder).with_suffix(".crt")
+def build_certificate_path(keys_dir: Path, holder_id: str) -> Path:
+    return build_key_path(keys_dir, holder_id).with_suffix(".crt")
 
 
 class _CertificateAuthority:
@@ -231,11 +231,11 @@ def _create_blank_image(size_mm: tuple[int, int]) -> tuple[Image.Image, ImageDra
 def _draw_demo_watermark(
     pen: ImageDraw.ImageDraw, at: tuple[float, float], height_mm: int, colour: tuple[int, ...]
 ) -> None:
-    face = ImageFont.truetype(str(BUNDLED_FONTS_DIR / "LiberationSerif-Bold.ttf"), height_mm * PIXELS_PER_MM)
-    pen.text(at, PICTURE_MARK, font=face, fill=colour, anchor="mm")
+    font = ImageFont.truetype(str(BUNDLED_FONTS_DIR / "LiberationSerif-Bold.ttf"), height_mm * PIXELS_PER_MM)
+    pen.text(at, PICTURE_MARK, font=font, fill=colour, anchor="mm")
 
 
 def _encode_png(picture: Image.Image) -> bytes:
-    out = BytesIO()
-    picture.save(out, "PNG", optimize=True)
-    return out.getvalue()
+    buffer = BytesIO()
+    picture.save(buffer, "PNG", optimize=True)
+    return buffer.getvalue()

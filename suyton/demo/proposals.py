@@ -29,27 +29,31 @@ def open_round_with_cross_checks(staff: Staff, bloc_id: str) -> list[str]:
 
     neighbour_pairs = zip(member_ids, [*member_ids[1:], member_ids[0]], strict=True)
     checks = [{"unit_id": unit_id, "by_unit_id": checker_id} for unit_id, checker_id in neighbour_pairs]
-    staff.perform_act_once(leader_login, f"/rounds/{staff.year}.{bloc_id}/checks", "", {"checks": checks})
+    staff.perform_act_once(
+        leader_login, f"/rounds/{staff.year}.{bloc_id}/checks", subject_key="", body={"checks": checks}
+    )
     return list(member_ids)
 
 
 def _get_or_rotate_bloc_leaders(staff: Staff, bloc_id: str) -> Json:
     """Return the year's members and leaders, rotating the leaders if it has none yet."""
     bloc_year: Json = {}
-    for bloc_year in staff.player.fetch_json(staff.office, f"/blocs/{bloc_id}")["years"]:
+    for bloc_year in staff.player.fetch_json(staff.standing_officer_login, f"/blocs/{bloc_id}")["years"]:
         if bloc_year["year"] == staff.year:
             return bloc_year
 
     other_unit_ids = [unit_id for unit_id in bloc_year["member_unit_ids"] if unit_id != bloc_year["deputy_unit_id"]]
     leaders = {"leader_unit_id": bloc_year["deputy_unit_id"], "deputy_unit_id": other_unit_ids[-1]}
-    staff.perform_act_once(staff.office, f"/blocs/{bloc_id}/years/{staff.year}/leaders", "", leaders)
+    staff.perform_act_once(
+        staff.standing_officer_login, f"/blocs/{bloc_id}/years/{staff.year}/leaders", subject_key="", body=leaders
+    )
     return bloc_year | leaders
 
 
 def submit_dossier(staff: Staff, dossier: Dossier) -> str:
     login = staff.get_unit_officer_login(dossier.unit_id)
     claim = dossier.claim
-    award = staff.awards[claim.award_id]
+    award = staff.awards_by_id[claim.award_id]
     award_route = get_award_route(award, claim.kind, within=bool(dossier.subject_name))
     is_first_in_bloc = award_route["stations"][0] == "bloc"
 
@@ -57,7 +61,7 @@ def submit_dossier(staff: Staff, dossier: Dossier) -> str:
         "unit_id": dossier.unit_id,
         "award_id": claim.award_id,
         "year": staff.year,
-        "round_id": staff.round_of[dossier.unit_id] if is_first_in_bloc else "",
+        "round_id": staff.round_ids_by_unit_id[dossier.unit_id] if is_first_in_bloc else "",
         "kind": claim.kind,
         "subject_kind": claim.subject_kind,
         "ground_id": claim.ground_id,
@@ -67,7 +71,7 @@ def submit_dossier(staff: Staff, dossier: Dossier) -> str:
         "dossier": [
             staff.upload_achievement_report(login, dossier)
             if kind == "achievement_report"
-            else staff.paper(login, kind)
+            else staff.upload_shared_paper(login, kind)
             for kind in _list_required_papers(award, award_route, claim.ground_id)
         ],
         **_build_subject_fields(dossier, is_granted_by_decision=award_route["stations"][-1] == "decision"),
@@ -77,8 +81,8 @@ def submit_dossier(staff: Staff, dossier: Dossier) -> str:
 
 
 def _list_required_papers(award: Json, award_route: Json, ground_id: str) -> Iterator[str]:
-    evidence = [ground["evidence"] for ground in award["grounds"] if ground["id"] == ground_id]
-    yield from dict.fromkeys([*(award_route["dossier"] or award["dossier"]), *chain(*evidence)])
+    evidence_kinds = [ground["evidence"] for ground in award["grounds"] if ground["id"] == ground_id]
+    yield from dict.fromkeys([*(award_route["dossier"] or award["dossier"]), *chain(*evidence_kinds)])
 
 
 def build_subject_id(dossier: Dossier) -> str:

@@ -203,9 +203,9 @@ def _check_required_roles_held(root: Section, province: Province, officers: tupl
             root.raise_invalid_key("account", f"gives nobody the office {role}", f"somebody who is {role}")
 
 
-def _list_role_holder_logins(officers: Iterable[Officer], role: Role, scopes: Iterable[str]) -> Iterator[str]:
+def _list_role_holder_logins(officers: Iterable[Officer], role: Role, scope_ids: Iterable[str]) -> Iterator[str]:
     for officer in officers:
-        if any(appointment.role is role and appointment.scope_id in scopes for appointment in officer.appointments):
+        if any(appointment.role is role and appointment.scope_id in scope_ids for appointment in officer.appointments):
             yield officer.account.login
 
 
@@ -255,11 +255,11 @@ def _parse_date_as_midnight(section: Section, key: str) -> datetime:
     return start_of_day(section.get_date(key)).astimezone(UTC)
 
 
-def _parse_choice(section: Section, key: str, allowed: Iterable[str]) -> str:
-    return _require_allowed_value(section, key, section.get_text(key), allowed)
+def _parse_choice(section: Section, key: str, allowed_values: Iterable[str]) -> str:
+    return _require_allowed_value(section, key, section.get_text(key), allowed_values)
 
 
-def _require_allowed_value(section: Section, key: str, value: str, allowed: Iterable[str]) -> str:
-    if value not in allowed:
-        section.raise_invalid_key(key, f"names {value!r}", ", ".join(sorted(allowed)))
+def _require_allowed_value(section: Section, key: str, value: str, allowed_values: Iterable[str]) -> str:
+    if value not in allowed_values:
+        section.raise_invalid_key(key, f"names {value!r}", ", ".join(sorted(allowed_values)))
     return value

@@ -94,15 +94,17 @@ class Season:
         staff.player.sign_in_users(staff.list_logins())
         for phase in Phase:
             started_at = time.monotonic()
-            act_count_before = staff.player.done
-            is_last = phase is self._options.until
+            act_count_before = staff.player.new_act_count
+            is_last_phase = phase is self._options.until
             if phase is Phase.PROPOSALS:
-                self._open_rounds_and_propose(submit_only_half=is_last)
+                self._open_rounds_and_propose(submit_only_half=is_last_phase)
             self._stages |= STAGES_PASSED_BY_PHASE[phase]
-            self._perform_tasks_until_done(phase, skip_half=is_last and phase is not Phase.CLOSING)
+            self._perform_tasks_until_done(phase, skip_half=is_last_phase and phase is not Phase.CLOSING)
             seconds = round(time.monotonic() - started_at)
-            self._print_message("phase", phase=phase, count=staff.player.done - act_count_before, seconds=seconds)
-            if is_last:
+            self._print_message(
+                "phase", phase=phase, count=staff.player.new_act_count - act_count_before, seconds=seconds
+            )
+            if is_last_phase:
                 return
 
     def _open_rounds_and_propose(self, *, submit_only_half: bool) -> None:
@@ -110,52 +112,56 @@ class Season:
         options = self._options
         for bloc in staff.province.blocs:
             member_ids = open_round_with_cross_checks(staff, bloc.id)
-            staff.round_of |= dict.fromkeys(member_ids, f"{options.year}.{bloc.id}")
+            staff.round_ids_by_unit_id |= dict.fromkeys(member_ids, f"{options.year}.{bloc.id}")
 
         dossiers = generate_dossiers(
             options.seed,
             options.dossiers,
-            cycle_nomination_variants(staff.awards.values()),
-            sorted(staff.round_of),
+            cycle_nomination_variants(staff.awards_by_id.values()),
+            sorted(staff.round_ids_by_unit_id),
             read_subjects(),
         )
         dossiers_to_submit = dossiers[: len(dossiers) // 2] if submit_only_half else dossiers
 
-        existing_case_ids = {
+        case_ids_by_subject_key = {
             (case["award_id"], case["unit_id"], case["subject_id"]): str(case["id"])
             for case in staff.list_nominations()
         }
         self._perform_acts_concurrently(
             {
-                f"propose {dossier}": partial(self._submit_dossier_if_new, dossier, existing_case_ids)
+                f"propose {dossier}": partial(self._submit_dossier_if_new, dossier, case_ids_by_subject_key)
                 for dossier in dossiers_to_submit
             }
         )
 
-    def _submit_dossier_if_new(self, dossier: Dossier, existing_ids: Mapping[tuple[str, str, str], str]) -> None:
+    def _submit_dossier_if_new(
+        self, dossier: Dossier, case_ids_by_subject_key: Mapping[tuple[str, str, str], str]
+    ) -> None:
         subject_key = dossier.claim.award_id, dossier.unit_id, build_subject_id(dossier)
-        case_id = existing_ids.get(subject_key) or submit_dossier(self._staff, dossier)
-        self._staff.fates[case_id] = dossier.fate
-        self._staff.names[case_id] = dossier.subject_name
+        case_id = case_ids_by_subject_key.get(subject_key) or submit_dossier(self._staff, dossier)
+        self._staff.fates_by_case_id[case_id] = dossier.fate
+        self._staff.names_by_case_id[case_id] = dossier.subject_name
 
     def _perform_tasks_until_done(self, phase: Phase, *, skip_half: bool) -> None:
         """Do the tasks of this and earlier phases, until no case is unfinished or nothing has moved for a while."""
         staff = self._staff
         phases_so_far = list(Phase)[: list(Phase).index(phase) + 1]
         timeout = PARTIAL_STALL_TIMEOUT_SECONDS if skip_half else STALL_TIMEOUT_SECONDS
-        threads = CONCURRENT_SIGNATURES if Phase.SIGNING in phases_so_far else CONCURRENT_ACTS
+        thread_count = CONCURRENT_SIGNATURES if Phase.SIGNING in phases_so_far else CONCURRENT_ACTS
         progressed_at = time.monotonic()
 
         while True:
-            act_count_before = staff.player.done
+            act_count_before = staff.player.new_act_count
             unprompted_acts = {
                 str(reached_phase): partial(UNPROMPTED_ACTS[reached_phase], staff)
                 for reached_phase in phases_so_far
                 if reached_phase in UNPROMPTED_ACTS
             }
-            self._perform_acts_concurrently(dict(self._list_task_handlers(phases_so_far, skip_half=skip_half)), threads)
+            self._perform_acts_concurrently(
+                dict(self._list_task_handlers(phases_so_far, skip_half=skip_half)), thread_count
+            )
             self._perform_acts_concurrently(unprompted_acts)
-            if staff.player.done > act_count_before:
+            if staff.player.new_act_count > act_count_before:
                 progressed_at = time.monotonic()
             elif time.monotonic() - progressed_at > timeout or not self._has_unfinished_phase_cases():
                 return
@@ -163,12 +169,12 @@ class Season:
                 time.sleep(PAUSE_SECONDS)
 
     def _list_task_handlers(self, phases: list[Phase], *, skip_half: bool) -> Iterator[tuple[str, Callable[[], None]]]:
-        handlers = {act: habit for phase in phases for act, habit in TASK_HANDLERS[phase].items()}
+        handlers_by_act = {act: handler for phase in phases for act, handler in TASK_HANDLERS[phase].items()}
         for login, task in self._staff.list_open_tasks():
             act = task["act"]
-            name = f"{task['act']} {task['subject']} {login}"
-            if act in handlers and not (skip_half and self._should_skip_every_second_task(act, name)):
-                yield name, partial(handlers[act], self._staff, login, task)
+            task_key = f"{task['act']} {task['subject']} {login}"
+            if act in handlers_by_act and not (skip_half and self._should_skip_every_second_task(act, task_key)):
+                yield task_key, partial(handlers_by_act[act], self._staff, login, task)
 
     def _should_skip_every_second_task(self, act: str, task_key: str) -> bool:
         if task_key not in self._is_skipped_by_task_key:
@@ -177,26 +183,26 @@ class Season:
         return self._is_skipped_by_task_key[task_key]
 
     def _perform_acts_concurrently(
-        self, acts: Mapping[str, Callable[[], None]], threads: int = CONCURRENT_ACTS
+        self, acts_by_name: Mapping[str, Callable[[], None]], thread_count: int = CONCURRENT_ACTS
     ) -> None:
         """Perform the acts in threads and record refusals; a refused act is retried on the next pass if still due."""
 
         def try_act(name: str) -> None:
             try:
-                acts[name]()
+                acts_by_name[name]()
                 self.refusals.pop(name, None)
             except Refused as refusal:
                 if refusal.code != EffectsPending.code:  # the act is in the audit log nevertheless
                     self.refusals[name] = refusal
 
-        with ThreadPoolExecutor(threads) as pool:
-            list(pool.map(try_act, acts))
+        with ThreadPoolExecutor(thread_count) as pool:
+            list(pool.map(try_act, acts_by_name))
 
     def _has_unfinished_phase_cases(self) -> bool:
         return any(True for _ in self._staff.list_nominations(*self._stages)) if self._stages else False
 
-    def _print_message(self, key: str, **facts: object) -> None:
-        self._echo(self._staff.player.wording.format_message(self._language, f"console.season.{key}", **facts))
+    def _print_message(self, key: str, **params: object) -> None:
+        self._echo(self._staff.player.wording.format_message(self._language, f"console.season.{key}", **params))
 
     def _format_stage_label(self, case: Json) -> str:
         return self._staff.player.wording.get_label(self._language, "stage.office", case["stage"])
@@ -204,12 +210,12 @@ class Season:
     def print_summary(self) -> int:
         """Print the cases by award and stage; return 1 if a complete year has stuck cases or refused acts."""
         cases = list(self._staff.list_nominations())
-        stage_counts: dict[str, Counter[str]] = defaultdict(Counter)
+        stage_counts_by_award_id: dict[str, Counter[str]] = defaultdict(Counter)
         for case in cases:
-            stage_counts[case["award_id"]][self._format_stage_label(case)] += 1
-        for award_id, stages in stage_counts.items():
-            self._echo(f"\n{self._staff.awards[award_id][f'name_{self._language}']}: {stages.total()}")
-            for stage, count in stages.most_common():
+            stage_counts_by_award_id[case["award_id"]][self._format_stage_label(case)] += 1
+        for award_id, stage_counts in stage_counts_by_award_id.items():
+            self._echo(f"\n{self._staff.awards_by_id[award_id][f'name_{self._language}']}: {stage_counts.total()}")
+            for stage, count in stage_counts.most_common():
                 self._echo(f"  {count:4} {stage}")
         if self._options.until is not Phase.CLOSING:
             return 0

@@ -26,23 +26,22 @@ class Staff:
         self.player = player
         self.province = province
         self.year = year
-        self.fates: dict[str, Fate] = {}
-        self.names: dict[str, str] = {}
+        self.fates_by_case_id: dict[str, Fate] = {}
+        self.names_by_case_id: dict[str, str] = {}
         """The correctly spelled subject's name by nomination id; empty for the unit itself."""
         self._own_case_ids: set[str] = set()
-        self.round_of: dict[str, str] = {}
-        """Round ids by unit id."""
-        self.office = province.get_role_holder_login(Role.STANDING_OFFICER)
-        self.chairman = province.get_role_holder_login(Role.CHAIRMAN)
-        awards = player.fetch_json(self.office, "/awards", year=year)["awards"]
-        self.awards: dict[str, Json] = {award["id"]: award for award in awards}
+        self.round_ids_by_unit_id: dict[str, str] = {}
+        self.standing_officer_login = province.get_role_holder_login(Role.STANDING_OFFICER)
+        self.chairman_login = province.get_role_holder_login(Role.CHAIRMAN)
+        awards = player.fetch_json(self.standing_officer_login, "/awards", year=year)["awards"]
+        self.awards_by_id: dict[str, Json] = {award["id"]: award for award in awards}
         self._run_id = token_hex(4)
         self._numbers = count(1)
-        self.paper = cache(self._upload_paper_for_all_nominees)
+        self.upload_shared_paper = cache(self._upload_paper_for_all_nominees)
 
     def get_signer_login(self, award: Json) -> str:
         is_delegated = Role.VICE_CHAIRMAN in award["signed_for_by"]
-        return self.province.get_role_holder_login(Role.VICE_CHAIRMAN) if is_delegated else self.chairman
+        return self.province.get_role_holder_login(Role.VICE_CHAIRMAN) if is_delegated else self.chairman_login
 
     def get_unit_officer_login(self, unit_id: str) -> str:
         return self.province.get_role_holder_login(Role.UNIT_OFFICER, unit_id)
@@ -50,17 +49,17 @@ class Staff:
     def list_logins(self) -> list[str]:
         """List all council members, and one login for each distinct set of appointments."""
         logins_by_appointments = {officer.appointments: officer.account.login for officer in self.province.officers}
-        members = {seat.account_id for seat in self.province.council.seats}
-        return sorted({*logins_by_appointments.values(), *members})
+        member_ids = {seat.account_id for seat in self.province.council.seats}
+        return sorted({*logins_by_appointments.values(), *member_ids})
 
     def perform_act(self, login: str, path: str, body: Mapping[str, Any] | None = None) -> Json:
         step = f"{self._run_id}:{next(self._numbers)}"
-        return self._remember_case_id_from_receipt(self.player.perform_act(login, path, step, body or {}, ""))
+        return self._remember_case_id_from_receipt(self.player.perform_act(login, path, step, body or {}, message=""))
 
     def perform_act_once(self, login: str, path: str, subject_key: str, body: Mapping[str, Any]) -> Json:
         """Perform an act with an idempotency key that is the same in every run of this year."""
         return self._remember_case_id_from_receipt(
-            self.player.perform_act(login, path, f"{path}:{subject_key}", body, "")
+            self.player.perform_act(login, path, f"{path}:{subject_key}", body, message="")
         )
 
     def _remember_case_id_from_receipt(self, receipt: Json) -> Json:
@@ -68,22 +67,23 @@ class Staff:
         return receipt
 
     def list_open_tasks(self) -> Iterator[tuple[str, Json]]:
+        """Yield each login with each of its tasks on this year's cases. A ballot's id begins with its owner's."""
         for case in self.list_nominations():
             self._own_case_ids |= {case["id"], case["round_id"], case["sitting_id"], case["decision_id"]}
         for login in self.list_logins():
             for task in self.player.fetch_json(login, "/tasks")["items"]:
-                name = parse_chain(task["subject"]).id
-                if {name, name.rpartition(".")[0]} & self._own_case_ids - {""}:
+                case_id = parse_chain(task["subject"]).id
+                if {case_id, case_id.rpartition(".")[0]} & self._own_case_ids - {""}:
                     yield login, task
 
     def fetch_case(self, chain: str) -> Json:
-        case_type, name = parse_chain(chain)
-        return self.player.fetch_json(self.office, f"/{case_type}s/{name}")
+        case_type, case_id = parse_chain(chain)
+        return self.player.fetch_json(self.standing_officer_login, f"/{case_type}s/{case_id}")
 
     def list_nominations(self, *stages: str) -> Iterator[Json]:
         cursor = ""
         while True:
-            page = self.player.site.get_or_sign_in_user(self.office).fetch_json(
+            page = self.player.site.get_or_sign_in_user(self.standing_officer_login).fetch_json(
                 "/nominations", year=self.year, stage=list(stages), cursor=cursor, limit=200
             )
             yield from page["items"]
@@ -93,9 +93,9 @@ class Staff:
 
     def consume_planned_outcome(self, case_id: str, *fates: Fate) -> bool:
         """Return whether the case's scripted event is one of those given, and if so remove it from the script."""
-        if self.fates.get(case_id) not in fates:
+        if self.fates_by_case_id.get(case_id) not in fates:
             return False
-        del self.fates[case_id]
+        del self.fates_by_case_id[case_id]
         return True
 
     def upload_achievement_report(self, login: str, dossier: Dossier) -> Json:
@@ -114,5 +114,5 @@ class Staff:
 
 
 def build_task_case_path(task: Json) -> str:
-    case_type, name = parse_chain(str(task["subject"]))
-    return f"/{case_type}s/{name}"
+    case_type, case_id = parse_chain(str(task["subject"]))
+    return f"/{case_type}s/{case_id}"

@@ -24,15 +24,15 @@ def play_story_and_print_result(base_url: str, *, echo: Echo = print, name: str 
         with Site(base_url, read_province_file(BAC_KAN).initial_password) as site:
             player = StoryPlayer(site, story.id, echo)
             echo(f"\n■ {story.title}")
-            differences_found = play_and_compare_story(player, story)
+            differences = play_and_compare_story(player, story)
     except (Refused, Overdue, NoAnswer) as error:
         echo(f"\n{explain_story_failure(error, Wording.load())}")
         return 1
 
-    for difference in differences_found:
+    for difference in differences:
         echo(f"✗ Khác với bài báo: {difference}")
-    echo(_format_story_summary(player, story, differences_found))
-    return 1 if differences_found else 0
+    echo(_format_story_summary(player, story, differences))
+    return 1 if differences else 0
 
 
 def play_and_compare_story(player: StoryPlayer, story: Story) -> list[str]:
@@ -72,9 +72,9 @@ def _play_council_sitting(player: StoryPlayer, story: Story, nomination_ids: lis
 
 
 def _print_tally(player: StoryPlayer, case: Json, out_of: str = "") -> None:
-    for line in case["tally"]["lines"] if case["tally"] else ():
-        result = player.translate_term("result", line["result"]).lower()
-        player.print_note(f"{line['unit_name']}: {line['yes']}{out_of} phiếu thuận, {result}")
+    for candidate_tally in case["tally"]["lines"] if case["tally"] else ():
+        result = player.translate_term("result", candidate_tally["result"]).lower()
+        player.print_note(f"{candidate_tally['unit_name']}: {candidate_tally['yes']}{out_of} phiếu thuận, {result}")
 
 
 def _draft_and_sign_decisions(player: StoryPlayer, story: Story, case_ids_per_decision: list[list[str]]) -> list[Json]:
@@ -95,8 +95,8 @@ def _list_article_winner_case_ids(story: Story, award_id: str) -> list[str]:
     ]
 
 
-def _format_story_summary(player: StoryPlayer, story: Story, differences_found: list[str]) -> str:
-    counts = f"{player.done} việc vừa làm, {player.found_done} việc đã có từ trước"
-    if differences_found:
-        return f"\n✗ {len(differences_found)} điểm khác với bài báo ({counts}). Not as the article says."
+def _format_story_summary(player: StoryPlayer, story: Story, differences: list[str]) -> str:
+    counts = f"{player.new_act_count} việc vừa làm, {player.earlier_act_count} việc đã có từ trước"
+    if differences:
+        return f"\n✗ {len(differences)} điểm khác với bài báo ({counts}). Not as the article says."
     return f"\n✓ Kết quả đúng như bài báo ({counts}). As the article says: {story.article.source}."

@@ -38,7 +38,9 @@ def _compare_bloc_votes(story: Story, round_: Json) -> Iterator[str]:
     if round_["tally"] is None:
         yield "khối chưa có kết quả kiểm phiếu"
         return
-    yes_votes_by_case_id = {line["nomination_id"]: line["yes"] for line in round_["tally"]["lines"]}
+    yes_votes_by_case_id = {
+        candidate_tally["nomination_id"]: candidate_tally["yes"] for candidate_tally in round_["tally"]["lines"]
+    }
     for candidate in story.round.candidates:
         yes_votes = yes_votes_by_case_id.get(build_nomination_id(story.round, candidate))
         if yes_votes != candidate.votes:
@@ -57,10 +59,10 @@ def _compare_council_votes(story: Story, sitting: Json) -> Iterator[str]:
     expected_turnout = len(script.present) + len(script.opinions)
     if tally["cast"] != expected_turnout:
         yield f"Hội đồng: cần {expected_turnout} phiếu và ý kiến, có {tally['cast']}"
-    for line in tally["lines"]:
-        expected_yes_votes = script.votes[line["award_id"]]
-        if line["yes"] != expected_yes_votes:
-            yield f"Hội đồng, {line['unit_name']}: cần {expected_yes_votes} phiếu thuận, có {line['yes']}"
+    for candidate_tally in tally["lines"]:
+        expected_yes_votes = script.votes[candidate_tally["award_id"]]
+        if candidate_tally["yes"] != expected_yes_votes:
+            yield f"Hội đồng, {candidate_tally['unit_name']}: cần {expected_yes_votes} phiếu thuận, có {candidate_tally['yes']}"
 
 
 def _compare_awards_with_article(player: StoryPlayer, story: Story) -> Iterator[str]:

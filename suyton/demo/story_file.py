@@ -41,9 +41,13 @@ class SittingScript:
 
     member_count: int
     present: tuple[str, ...]
+    """The logins of the members who attend."""
     against: Mapping[str, tuple[str, ...]]
+    """The logins of those who vote “no”, by award id."""
     opinions: tuple[str, ...]
+    """The logins of the members who answer in writing."""
     votes: Mapping[str, int]
+    """The expected number of yes votes, by award id."""
 
 
 @dataclass(frozen=True)
@@ -100,8 +104,8 @@ def _parse_newspaper_article(section: Section) -> NewspaperArticle:
     for table in section.get_tables("outcome"):
         outcomes.append(ReportedResult(table.get_text("unit"), table.get_text("award"), table.get_text("wording")))
         table.check_all_keys_read()
-    for body in ("bloc", "leader", "deputy"):
-        section.get_text(f"{body}_wording")  # the file must quote its source, though nothing shows the quotation
+    for key_prefix in ("bloc", "leader", "deputy"):
+        section.get_text(f"{key_prefix}_wording")  # the file must quote its source, though nothing shows the quotation
 
     article = NewspaperArticle(
         source=section.get_text("source"),

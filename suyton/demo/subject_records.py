@@ -49,21 +49,21 @@ def load_demo_records(
     now = at or datetime.now(UTC)
     records = database.subject_records
     accounts = database.accounts
-    file = read_records_file()
-    paper = io.BytesIO(file.paper.encode())
-    evidence = store.put(paper, "text/plain", "giay-xac-nhan.txt", "evidence")
+    records_file = read_records_file()
+    paper_stream = io.BytesIO(records_file.paper.encode())
+    evidence = store.put(paper_stream, "text/plain", "giay-xac-nhan.txt", "evidence")
     standing_officer = accounts.get_actor(province.get_role_holder_login(Role.STANDING_OFFICER))
 
-    for unit in file.units:
-        officer = accounts.get_actor(province.get_role_holder_login(Role.UNIT_OFFICER, unit.unit_id))
-        stored_fact_ids = {fact.id for fact in records.file(unit.unit_id).facts}
-        for number, fact in enumerate(unit.facts, start=1):
-            fact_id = f"{unit.unit_id}-{number}"
+    for unit_facts in records_file.units:
+        officer = accounts.get_actor(province.get_role_holder_login(Role.UNIT_OFFICER, unit_facts.unit_id))
+        stored_fact_ids = {fact.id for fact in records.file(unit_facts.unit_id).facts}
+        for number, fact in enumerate(unit_facts.facts, start=1):
+            fact_id = f"{unit_facts.unit_id}-{number}"
             key = f"records-file:{fact_id}"
             if fact_id not in stored_fact_ids:
-                records.declare(unit.unit_id, fact_id, fact, evidence, officer, key, now)
-            if unit.confirmed:
-                records.confirm(unit.unit_id, fact_id, standing_officer, f"{key}:confirm", now)
+                records.declare(unit_facts.unit_id, fact_id, fact, evidence, officer, key, now)
+            if unit_facts.confirmed:
+                records.confirm(unit_facts.unit_id, fact_id, standing_officer, f"{key}:confirm", now)
 
 
 def _parse_unit_facts(section: Section) -> UnitFacts:

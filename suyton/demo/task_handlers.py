@@ -31,27 +31,27 @@ TaskHandler = Callable[[Staff, str, Json], None]
 
 
 def _submit_self_score(staff: Staff, login: str, task: Json) -> None:
-    unit = task["scope_id"]
-    score = 90 + crc32(f"{staff.year}{unit}".encode()) % 20 / 2
-    staff.perform_act(login, f"{build_task_case_path(task)}/self-scores", {"unit_id": unit, "score": str(score)})
+    unit_id = task["scope_id"]
+    score = 90 + crc32(f"{staff.year}{unit_id}".encode()) % 20 / 2
+    staff.perform_act(login, f"{build_task_case_path(task)}/self-scores", {"unit_id": unit_id, "score": str(score)})
 
 
 def _submit_cross_checks(staff: Staff, login: str, task: Json) -> None:
     checker_id = task["scope_id"]
-    for line in staff.fetch_case(task["subject"])["scores"]:
-        if line["checker"] == checker_id and line["self_score"] and line["cross_score"] is None:
-            body = {"unit_id": line["unit_id"], "by_unit_id": checker_id, "score": line["self_score"]}
+    for unit_score in staff.fetch_case(task["subject"])["scores"]:
+        if unit_score["checker"] == checker_id and unit_score["self_score"] and unit_score["cross_score"] is None:
+            body = {"unit_id": unit_score["unit_id"], "by_unit_id": checker_id, "score": unit_score["self_score"]}
             staff.perform_act(login, f"{build_task_case_path(task)}/cross-checks", body)
 
 
 def _adopt_scores(staff: Staff, login: str, task: Json) -> None:
-    scores = staff.fetch_case(task["subject"])["scores"]
-    finals = [
-        {"unit_id": line["unit_id"], "score": line["cross_score"] or line["self_score"]}
-        for line in scores
-        if line["self_score"]
+    unit_scores = staff.fetch_case(task["subject"])["scores"]
+    final_scores = [
+        {"unit_id": unit_score["unit_id"], "score": unit_score["cross_score"] or unit_score["self_score"]}
+        for unit_score in unit_scores
+        if unit_score["self_score"]
     ]
-    staff.perform_act(login, f"{build_task_case_path(task)}/adoption", {"finals": finals})
+    staff.perform_act(login, f"{build_task_case_path(task)}/adoption", {"finals": final_scores})
 
 
 def _open_ballot_or_report_round(staff: Staff, login: str, task: Json) -> None:
@@ -68,22 +68,24 @@ def _report_round_result(staff: Staff, login: str, task: Json) -> None:
     try:
         minutes = [upload_bloc_minutes(staff.player, login, round_id)]
     except Refused:  # nobody was voted on
-        minutes = [staff.paper(login, "selection_minutes")]
+        minutes = [staff.upload_shared_paper(login, "selection_minutes")]
     staff.perform_act(
         login, f"{build_task_case_path(task)}/report", {"minutes": minutes, "remark": "Theo biên bản họp khối."}
     )
 
 
 def _break_tie(staff: Staff, login: str, task: Json) -> None:
-    lines = staff.fetch_case(task["subject"])["tally"]["lines"]
+    candidate_tallies = staff.fetch_case(task["subject"])["tally"]["lines"]
     ballot_kind = "bloc_ballot" if task["subject"].startswith("round:") else "council_ballot"
-    places_taken_by_award = Counter(line["award_id"] for line in lines if line["result"] == "carried")
+    places_taken_by_award = Counter(
+        candidate_tally["award_id"] for candidate_tally in candidate_tallies if candidate_tally["result"] == "carried"
+    )
     winner_ids = []
-    for line in lines:
-        quota = staff.awards[line["award_id"]][ballot_kind]["quota"]
-        if line["result"] == "tie_open" and places_taken_by_award[line["award_id"]] < quota:
-            places_taken_by_award[line["award_id"]] += 1
-            winner_ids.append(line["nomination_id"])
+    for candidate_tally in candidate_tallies:
+        quota = staff.awards_by_id[candidate_tally["award_id"]][ballot_kind]["quota"]
+        if candidate_tally["result"] == "tie_open" and places_taken_by_award[candidate_tally["award_id"]] < quota:
+            places_taken_by_award[candidate_tally["award_id"]] += 1
+            winner_ids.append(candidate_tally["nomination_id"])
 
     body = {"nomination_ids": winner_ids, "reason": "Thành tích nổi trội hơn."}
     staff.perform_act(login, f"{build_task_case_path(task)}/tie", body)
@@ -112,7 +114,7 @@ def _pick_vote_choices(staff: Staff, login: str, slate: Iterable[str]) -> dict[s
     """Vote yes about 19 times in 20, and no on the nominations that are scripted to lose the vote."""
     choices = {}
     for nomination_id in slate:
-        is_scripted_to_lose = staff.fates.get(nomination_id) is Fate.VOTED_DOWN
+        is_scripted_to_lose = staff.fates_by_case_id.get(nomination_id) is Fate.VOTED_DOWN
         is_chance_no = crc32(f"{login}{nomination_id}".encode()) % 20 == 0
         choices[nomination_id] = "no" if is_scripted_to_lose or is_chance_no else "yes"
     return choices
@@ -135,13 +137,15 @@ def _take_scripted_appraisal_step(staff: Staff, login: str, task: Json) -> None:
         return
 
     if lateness and not lateness["waived_by"]:
-        staff.perform_act(staff.chairman, f"{path}/lateness-waiver", {"reason": LATENESS_REASON})
+        staff.perform_act(staff.chairman_login, f"{path}/lateness-waiver", {"reason": LATENESS_REASON})
 
     if staff.consume_planned_outcome(nomination_id, Fate.RETURNED):
         staff.perform_act(login, f"{path}/return", {"reason": "Báo cáo thành tích thiếu số liệu."})
-    elif staff.fates.get(nomination_id) is Fate.AT_FAULT or staff.consume_planned_outcome(nomination_id, Fate.HELD):
+    elif staff.fates_by_case_id.get(nomination_id) is Fate.AT_FAULT or staff.consume_planned_outcome(
+        nomination_id, Fate.HELD
+    ):
         staff.perform_act(login, f"{path}/holds", {"cause": "inspection", "reason": "Đang thanh tra."})
-    elif staff.fates.get(nomination_id) is Fate.OBJECTED or staff.consume_planned_outcome(
+    elif staff.fates_by_case_id.get(nomination_id) is Fate.OBJECTED or staff.consume_planned_outcome(
         nomination_id, Fate.ASKED_ABOUT
     ):
         agency_ids = [agency_id for _, agency_id in staff.province.list_role_holders(Role.AGENCY_OFFICER)]
@@ -166,8 +170,8 @@ def _pass_appraisal_or_refuse(staff: Staff, login: str, task: Json) -> None:
 
 
 def _refuse_nomination(staff: Staff, login: str, task: Json, ground: str = "dossier") -> None:
-    reason = {"ground": ground, "reason": "Hồ sơ không đáp ứng tiêu chuẩn theo quy định."}
-    staff.perform_act(login, f"{build_task_case_path(task)}/refusal", reason)
+    body = {"ground": ground, "reason": "Hồ sơ không đáp ứng tiêu chuẩn theo quy định."}
+    staff.perform_act(login, f"{build_task_case_path(task)}/refusal", body)
 
 
 def _refuse_for_violation(staff: Staff, login: str, task: Json) -> None:
@@ -175,19 +179,19 @@ def _refuse_for_violation(staff: Staff, login: str, task: Json) -> None:
 
 
 def _withdraw_nomination(staff: Staff, case: Json) -> None:
-    reason = {"reason": "Đơn vị xin rút để hoàn thiện thành tích."}
-    staff.perform_act(staff.get_unit_officer_login(case["unit_id"]), f"/nominations/{case['id']}/withdrawal", reason)
+    body = {"reason": "Đơn vị xin rút để hoàn thiện thành tích."}
+    staff.perform_act(staff.get_unit_officer_login(case["unit_id"]), f"/nominations/{case['id']}/withdrawal", body)
 
 
 def _resubmit_dossier(staff: Staff, login: str, task: Json) -> None:
-    body = {"dossier": [staff.paper(login, "confirmation")], "remark": "Đã bổ sung số liệu."}
+    body = {"dossier": [staff.upload_shared_paper(login, "confirmation")], "remark": "Đã bổ sung số liệu."}
     staff.perform_act(login, f"{build_task_case_path(task)}/resubmission", body)
 
 
 def _close_open_holds(staff: Staff, login: str, task: Json) -> None:
     case = staff.fetch_case(task["subject"])
-    fault = staff.consume_planned_outcome(case["id"], Fate.AT_FAULT)
-    body = {"conclusion": "fault" if fault else "no_fault", "reason": "Theo kết luận thanh tra."}
+    is_at_fault = staff.consume_planned_outcome(case["id"], Fate.AT_FAULT)
+    body = {"conclusion": "fault" if is_at_fault else "no_fault", "reason": "Theo kết luận thanh tra."}
     for hold in case["holds"]:
         if hold["closed_at"] is None:
             staff.perform_act(login, f"{build_task_case_path(task)}/holds/{hold['id']}/conclusion", body)
@@ -263,9 +267,9 @@ def _issue_decision(staff: Staff, login: str, task: Json) -> None:
 
 
 def _record_award_recovery(staff: Staff, login: str, task: Json) -> None:
-    due = staff.fetch_case(task["subject"])["recovery"]["money_due_vnd"] or 0
-    back = {"artefact_returned": True, "money_returned_vnd": due, "reason": "Biên bản thu hồi."}
-    staff.perform_act(login, f"{build_task_case_path(task)}/recovery", back)
+    due_vnd = staff.fetch_case(task["subject"])["recovery"]["money_due_vnd"] or 0
+    body = {"artefact_returned": True, "money_returned_vnd": due_vnd, "reason": "Biên bản thu hồi."}
+    staff.perform_act(login, f"{build_task_case_path(task)}/recovery", body)
 
 
 def _answer_complaint(staff: Staff, login: str, task: Json) -> None:

@@ -105,8 +105,8 @@ def _convene_sitting(staff: Staff, login: str, task: Json) -> None:
 
 
 def _open_sitting(staff: Staff, login: str, task: Json) -> None:
-    present = [seat["account_id"] for seat in staff.fetch_case(task["subject"])["seats"]]
-    body = {"present": present, "closes_at": format_time_from_now(VOTING_TIME)}
+    present_ids = [seat["account_id"] for seat in staff.fetch_case(task["subject"])["seats"]]
+    body = {"present": present_ids, "closes_at": format_time_from_now(VOTING_TIME)}
     staff.perform_act(login, f"{build_task_case_path(task)}/presence", body)
 
 

@@ -57,23 +57,23 @@ def get_officers_unit(province: ProvinceFile, login: str) -> Unit:
 
 def render_unit_paper(province: ProvinceFile, unit: Unit, paper: UnitPaper) -> bytes:
     """Render a unit's paper as PDF; the same content gives the same bytes on the same day."""
-    office = read_office_file(province.province.id)
-    issuing_body = build_unit_issuing_body(unit, office)
+    issuing_office = read_office_file(province.province.id)
+    issuing_body = build_unit_issuing_body(unit, issuing_office)
     dated_on = min(date(paper.year, *SUBMISSION_MONTH_AND_DAY), datetime.now(HANOI).date())
-    placeholders = {"unit": issuing_body.name, "honoured": paper.honoured, "year": paper.year, "deed": paper.deed}
-    content = {
+    params = {"unit": issuing_body.name, "honoured": paper.honoured, "year": paper.year, "deed": paper.deed}
+    context = {
         "title": f"{paper.title} năm {paper.year}: {unit.name}",
-        "letterhead": office.build_letterhead(issuing_body, SYMBOLS.get(paper.kind, "BC"), day=dated_on),
+        "letterhead": issuing_office.build_letterhead(issuing_body, SYMBOLS.get(paper.kind, "BC"), day=dated_on),
         "heading": {"kind": paper.title.upper(), "subject": f"Đề nghị khen thưởng năm {paper.year}"},
         "parts": [
-            {"title": title, "text": text.format_map(placeholders)}
+            {"title": title, "text": text.format_map(params)}
             for title, text in SECTIONS_BY_KIND.get(paper.kind, DEFAULT_SECTIONS)
         ],
         "note": "Tài liệu minh họa, không có giá trị thật.",
         "signatures": [{"post": [issuing_body.head.upper()], "name": "", "note": "(Đã ký, đóng dấu)"}],
     }
     at = datetime.combine(dated_on, time(12), HANOI).astimezone(UTC)
-    return _get_typst_renderer().render(DocumentKind.ACHIEVEMENT_REPORT, content, at).pdf
+    return _get_typst_renderer().render(DocumentKind.ACHIEVEMENT_REPORT, context, at).pdf
 
 
 @cache

@@ -17,25 +17,27 @@ MAX_NOMINATIONS_PER_LIST = 100
 
 
 def convene_sittings(staff: Staff) -> None:
-    for (body, _), names in _batch_unheld_nominations(staff, "awaiting_council", _build_sitting_group_key):
+    for (reviewing_body, _), nomination_ids in _batch_unheld_nominations(
+        staff, "awaiting_council", _build_sitting_group_key
+    ):
         request = {
             "council_id": staff.province.council.id,
             "meets_at": format_time_from_now(SITTING_LEAD_TIME),
-            "nomination_ids": names,
-            "body": body,
+            "nomination_ids": nomination_ids,
+            "body": reviewing_body,
         }
         staff.perform_act(staff.province.get_role_holder_login(Role.COUNCIL_SECRETARY), "/sittings", request)
 
 
 def draft_decisions(staff: Staff) -> None:
-    for (award_id, is_forwarded, _), names in _batch_unheld_nominations(
+    for (award_id, is_forwarded, _), nomination_ids in _batch_unheld_nominations(
         staff, "awaiting_decision", _build_decision_group_key
     ):
-        draft_decision(staff, award_id, names, is_forwarded=is_forwarded)
+        draft_decision(staff, award_id, nomination_ids, is_forwarded=is_forwarded)
 
 
 def draft_decision(staff: Staff, award_id: str, nomination_ids: Sequence[str], *, is_forwarded: bool = False) -> None:
-    award = staff.awards[award_id]
+    award = staff.awards_by_id[award_id]
     title_prefix = "Đề nghị tặng" if is_forwarded else "Tặng"
     body = {
         "award_id": award_id,
@@ -43,7 +45,7 @@ def draft_decision(staff: Staff, award_id: str, nomination_ids: Sequence[str], *
         "nomination_ids": nomination_ids,
         "signer_id": staff.get_signer_login(award),
     }
-    staff.perform_act(staff.office, "/decisions", body)
+    staff.perform_act(staff.standing_officer_login, "/decisions", body)
 
 
 def _format_award_for_title(award: Json) -> str:
@@ -57,11 +59,14 @@ def play_post_decision_events(staff: Staff) -> None:
     for case in staff.list_nominations(*CONTESTABLE_STAGES):
         nomination_id = case["id"]
         decision_path = f"/decisions/{case['decision_id']}"
-        common_fields = {"signer_id": staff.chairman, "reason": "Theo kết quả rà soát sau khi ban hành."}
+        common_fields = {"signer_id": staff.chairman_login, "reason": "Theo kết quả rà soát sau khi ban hành."}
         if staff.consume_planned_outcome(nomination_id, Fate.COMPLAINED_OF):
             complaint = {"reason": "Đơn vị đề nghị xem xét lại kết quả."}
             staff.perform_act_once(
-                staff.get_unit_officer_login(case["unit_id"]), f"/nominations/{nomination_id}/complaint", "", complaint
+                staff.get_unit_officer_login(case["unit_id"]),
+                f"/nominations/{nomination_id}/complaint",
+                subject_key="",
+                body=complaint,
             )
         elif case["stage"] != NominationStage.AWARDED or not case["decision_id"]:
             continue  # an award given elsewhere is corrected there
@@ -69,12 +74,16 @@ def play_post_decision_events(staff: Staff) -> None:
             corrected_name = _choose_corrected_name(staff, case)
             title = f"Sửa đổi tên trong {_format_decision_citation(staff, case)}"
             correction = common_fields | {"title": title, "names": {nomination_id: corrected_name}}
-            staff.perform_act_once(staff.office, f"{decision_path}/corrections", nomination_id, correction)
+            staff.perform_act_once(
+                staff.standing_officer_login, f"{decision_path}/corrections", nomination_id, correction
+            )
         elif staff.consume_planned_outcome(nomination_id, Fate.CANCELLED):
             cancellation_fields = {"nomination_ids": [nomination_id], "ground": "later_finding"}
             title = f"Hủy bỏ việc khen thưởng tại {_format_decision_citation(staff, case)}"
             cancellation = common_fields | cancellation_fields | {"title": title}
-            staff.perform_act_once(staff.office, f"{decision_path}/cancellations", nomination_id, cancellation)
+            staff.perform_act_once(
+                staff.standing_officer_login, f"{decision_path}/cancellations", nomination_id, cancellation
+            )
 
 
 def _choose_corrected_name(staff: Staff, case: Json) -> str:
@@ -82,7 +91,7 @@ def _choose_corrected_name(staff: Staff, case: Json) -> str:
     # From the grant, because the case has the corrected name when this is sent again.
     recipients = staff.fetch_case(f"decision:{case['decision_id']}")["recipients"]
     recipient = next(recipient for recipient in recipients if recipient["nomination_id"] == case["id"])
-    right_name = staff.names[case["id"]]
+    right_name = staff.names_by_case_id[case["id"]]
     printed_name = recipient["name"] or recipient["unit_name"]
     if right_name not in {"", printed_name}:
         return right_name
@@ -108,11 +117,11 @@ UNPROMPTED_ACTS: dict[Phase, Callable[[Staff], None]] = {
 def _batch_unheld_nominations(
     staff: Staff, stage: str, group_key: Callable[[Json], tuple[Any, ...]]
 ) -> Iterator[tuple[tuple[Any, ...], Sequence[str]]]:
-    groups: dict[tuple[Any, ...], list[str]] = {}
+    ids_by_group_key: dict[tuple[Any, ...], list[str]] = {}
     for case in sorted(staff.list_nominations(stage), key=lambda case: str(case["id"])):
         if not _is_on_hold(case):
-            groups.setdefault(group_key(case), []).append(case["id"])
-    for key, nomination_ids in groups.items():
+            ids_by_group_key.setdefault(group_key(case), []).append(case["id"])
+    for key, nomination_ids in ids_by_group_key.items():
         for start in range(0, len(nomination_ids), MAX_NOMINATIONS_PER_LIST):
             yield key, nomination_ids[start : start + MAX_NOMINATIONS_PER_LIST]
 
@@ -122,8 +131,8 @@ def _is_on_hold(case: Json) -> bool:
 
 
 def _build_sitting_group_key(case: Json) -> tuple[str, str]:
-    is_small = "standing_committee" in case["route"]
-    return "standing_committee" if is_small else "council", case["pack_id"]
+    is_for_committee = "standing_committee" in case["route"]
+    return "standing_committee" if is_for_committee else "council", case["pack_id"]
 
 
 def _build_decision_group_key(case: Json) -> tuple[str, bool, str]:

@@ -157,8 +157,8 @@ class Appointment:
         """Return whether this grants the role. A bloc role without a year covers all years."""
         if self.role is not role:
             return False
-        whole_bloc = role in BLOC_ROLES and self.scope_id != "" and self.scope_id == extract_bloc_id(scope_id)
-        return self.scope_id == scope_id or whole_bloc
+        covers_all_years = role in BLOC_ROLES and self.scope_id != "" and self.scope_id == extract_bloc_id(scope_id)
+        return self.scope_id == scope_id or covers_all_years
 
 
 @dataclass(frozen=True)
@@ -208,8 +208,12 @@ class Actor:
 
     def among_units(self, unit_ids: Iterable[str], at: datetime) -> "Actor":
         """Drop the roles inherited as a parent unit if the actor is directly an officer of one of these units."""
-        direct = self.without_inherited_roles()
-        return self if set(direct.scopes(Role.UNIT_OFFICER, at)).isdisjoint(unit_ids) else direct
+        actor_without_inherited_roles = self.without_inherited_roles()
+        return (
+            self
+            if set(actor_without_inherited_roles.scopes(Role.UNIT_OFFICER, at)).isdisjoint(unit_ids)
+            else actor_without_inherited_roles
+        )
 
     @property
     def has_inherited_roles(self) -> bool:
@@ -217,7 +221,11 @@ class Actor:
 
     def scopes(self, role: Role, at: datetime) -> tuple[str, ...]:
         """List the scopes at which the actor holds ``role`` at the given time."""
-        return tuple(a.scope_id for a in self.appointments if a.role is role and a.is_live(at))
+        return tuple(
+            appointment.scope_id
+            for appointment in self.appointments
+            if appointment.role is role and appointment.is_live(at)
+        )
 
     def list_sittings_as_stand_in(self, at: datetime) -> tuple[str, ...]:
         """List the sittings (``sitting:id``) at which a letter gives the actor a member's role."""

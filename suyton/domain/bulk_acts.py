@@ -16,7 +16,9 @@ class BulkActResult:
     """A bulk act's result for one case: success, unless ``error`` and ``facts`` describe a refusal."""
 
     error: str = ""
+    """The error's code; empty on success."""
     facts: Mapping[str, str] = field(default_factory=dict)
+    """The parameters of the error's message."""
 
 
 @dataclass(frozen=True)

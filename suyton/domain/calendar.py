@@ -30,10 +30,10 @@ def end_of_day(day: date) -> datetime:
     return datetime.combine(day, time.max, HANOI)
 
 
-def format_official_date(on: date) -> str:
+def format_official_date(day: date) -> str:
     """Format a date as ``ngày 05 tháng 01 năm 2024`` (Decree 30/2020/NĐ-CP, Annex I, II.4)."""
-    month = f"{on.month:02}" if on.month < 3 else str(on.month)
-    return f"ngày {on.day:02} tháng {month} năm {on.year}"
+    month = f"{day.month:02}" if day.month < 3 else str(day.month)
+    return f"ngày {day.day:02} tháng {month} năm {day.year}"
 
 
 def has_day_ended(day: date, at: datetime) -> bool:
@@ -46,22 +46,21 @@ def is_working_day(day: date, rulebook: Rulebook) -> bool:
     return day.weekday() < 5 and day not in rulebook.days_off
 
 
-def deadline_in_working_days(start: datetime, days: int, rulebook: Rulebook) -> datetime:
-    """Return close of business, in UTC, on the ``days``-th working day after ``start``.
+def deadline_in_working_days(start: datetime, day_count: int, rulebook: Rulebook) -> datetime:
+    """Return close of business, in UTC, that many working days (at least 1) after ``start``.
 
-    The day of ``start`` is not counted (Civil Code 2015 Art. 147.2, from general knowledge,
-    unconfirmed). ``days`` is at least 1.
+    The day of ``start`` is not counted (Civil Code 2015 Art. 147.2, from general knowledge, unconfirmed).
     """
-    day = _add_working_days(to_local_date(start), days, _DAY, rulebook)
+    day = _add_working_days(to_local_date(start), day_count, _DAY, rulebook)
     return datetime.combine(day, CLOSE_OF_BUSINESS, HANOI).astimezone(UTC)
 
 
-def deadline_in_calendar_days(start: datetime, days: int, rulebook: Rulebook) -> datetime:
-    """Return close of business, in UTC, on the ``days``-th calendar day after ``start``, or the next working day.
+def deadline_in_calendar_days(start: datetime, day_count: int, rulebook: Rulebook) -> datetime:
+    """Return close of business, in UTC, that many calendar days after ``start``, or on the next working day.
 
     Source: Civil Code 2015 Art. 148.5, as a secondary source quotes it.
     """
-    day = to_local_date(start) + timedelta(days=days)
+    day = to_local_date(start) + timedelta(days=day_count)
     if rulebook.limits_end_on_working_days:
         day = _find_working_day_from(day, rulebook)
     return datetime.combine(day, CLOSE_OF_BUSINESS, HANOI).astimezone(UTC)
@@ -82,28 +81,28 @@ def _find_working_day_from(day: date, rulebook: Rulebook) -> date:
     return _add_working_days(day - _DAY, 1, _DAY, rulebook)
 
 
-def subtract_working_days(end: datetime, days: int, rulebook: Rulebook) -> datetime:
-    local = end.astimezone(HANOI)
-    day = _add_working_days(local.date(), days, -_DAY, rulebook)
-    return datetime.combine(day, local.time(), HANOI).astimezone(UTC)
+def subtract_working_days(end: datetime, day_count: int, rulebook: Rulebook) -> datetime:
+    local_end = end.astimezone(HANOI)
+    day = _add_working_days(local_end.date(), day_count, -_DAY, rulebook)
+    return datetime.combine(day, local_end.time(), HANOI).astimezone(UTC)
 
 
-def _add_working_days(day: date, days: int, stride: timedelta, rulebook: Rulebook) -> date:
-    while days > 0:
+def _add_working_days(day: date, day_count: int, stride: timedelta, rulebook: Rulebook) -> date:
+    while day_count > 0:
         day += stride
-        days -= is_working_day(day, rulebook)
+        day_count -= is_working_day(day, rulebook)
     return day
 
 
 def count_working_days(start: datetime, end: datetime, rulebook: Rulebook) -> int:
     """Count the working days after the day of ``start``, up to and including the day of ``end``."""
     day = to_local_date(start)
-    last = to_local_date(end)
-    total = 0
-    while day < last:
+    last_day = to_local_date(end)
+    working_day_count = 0
+    while day < last_day:
         day += _DAY
-        total += is_working_day(day, rulebook)
-    return total
+        working_day_count += is_working_day(day, rulebook)
+    return working_day_count
 
 
 def check_deadline_in_future(deadline: datetime, now: datetime) -> None:

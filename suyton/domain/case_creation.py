@@ -117,6 +117,7 @@ class Convening(Opening):
     ]
 
     def build_empty_sitting(self, sitting_id: str, council: Council, province: Province, at: datetime) -> Sitting:
+        """Build the sitting without its agenda and its rules' edition (``pack_id``). ``body`` is the reviewing body."""
         return Sitting(
             id=sitting_id,
             council_id=council.id,
@@ -204,8 +205,8 @@ class Granting(Drafting):
         return {name: getattr(self, name) for name in ("proposal", "effective_on", "copies_to")}
 
     def to_first_request(self, actor: Actor) -> Draft:
-        names = ("award_id", "title", "nomination_ids", "signer_id", "terms")
-        return Draft(actor).with_input_hash({name: getattr(self, name) for name in names})
+        field_names = ("award_id", "title", "nomination_ids", "signer_id", "terms")
+        return Draft(actor).with_input_hash({name: getattr(self, name) for name in field_names})
 
 
 @dataclass(frozen=True)
@@ -259,6 +260,6 @@ class Cancellation(Drafting):
 
 
 def _build_correct_or_cancel_draft(actor: Actor, change: Correction | Cancellation) -> Draft:
-    names = ("kind", "title", "signer_id", "reason", "nomination_ids", "names", "ground")
-    inputs = {name: getattr(change, name) for name in (*names, "corrections")}
+    field_names = ("kind", "title", "signer_id", "reason", "nomination_ids", "names", "ground")
+    inputs = {name: getattr(change, name) for name in (*field_names, "corrections")}
     return Draft(actor, change.reason).with_input_hash(change.decision_id, inputs)

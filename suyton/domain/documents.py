@@ -120,22 +120,22 @@ _TYPES_BY_PAPER_KIND = {
 }
 
 
-def list_usable_file_types(paper_kind: str, allowed: tuple[str, ...]) -> tuple[str, ...]:
-    """List those of the ``allowed`` types that can serve as this kind of paper."""
+def list_usable_file_types(paper_kind: str, allowed_types: tuple[str, ...]) -> tuple[str, ...]:
+    """List those of the allowed file types that can serve as this kind of paper; all of them if none can."""
     usable_types = (
-        _TABLE_TYPES if is_importable_table_kind(paper_kind) else _TYPES_BY_PAPER_KIND.get(paper_kind, allowed)
+        _TABLE_TYPES if is_importable_table_kind(paper_kind) else _TYPES_BY_PAPER_KIND.get(paper_kind, allowed_types)
     )
-    return tuple(file_type for file_type in usable_types if file_type in allowed) or allowed
+    return tuple(file_type for file_type in usable_types if file_type in allowed_types) or allowed_types
 
 
 def get_file_extension(name: str) -> str:
     """Return a file name's normalized lower-case extension, or "" if it has none."""
-    _, dot, ending = _strip_folders(name).rpartition(".")
-    ending = ending.strip().lower()
+    _, dot, extension = _strip_folders(name).rpartition(".")
+    extension = extension.strip().lower()
     # “Tờ trình số 15.2026” has no extension.
-    if not dot or not ending.isalnum() or ending.isdigit() or len(ending) > _MAX_EXTENSION_LENGTH:
+    if not dot or not extension.isalnum() or extension.isdigit() or len(extension) > _MAX_EXTENSION_LENGTH:
         return ""
-    return _EXTENSION_ALIASES.get(ending, ending)
+    return _EXTENSION_ALIASES.get(extension, extension)
 
 
 def make_safe_file_name(name: str, extension: str, max_length: int = MAX_NAME_LENGTH) -> str:

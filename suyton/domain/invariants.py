@@ -94,7 +94,7 @@ _STATEMENTS = {
 class Violation:
     invariant: Invariant
     subject: str
-    """The audit chain of the case, record or account, such as ``nomination:3f2a``."""
+    """The chain of the case, record or account, such as ``nomination:3f2a``."""
     detail: str
     """The inconsistency, described for an operator with ids, numbers and dates but no personal names."""
     repair: str = ""

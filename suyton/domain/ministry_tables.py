@@ -58,14 +58,14 @@ def classify_movement_length(first_day: date, last_day: date) -> Length:
     """Classify a movement by its length, counting both its first and its last day."""
     one_day = timedelta(days=1)
     day_after_end = min(last_day, date.max - one_day) + one_day
-    months = 12 * (day_after_end.year - first_day.year) + day_after_end.month - first_day.month
-    years = (months + (day_after_end.day - first_day.day) / 31) / 12
+    month_count = 12 * (day_after_end.year - first_day.year) + day_after_end.month - first_day.month
+    length_in_years = (month_count + (day_after_end.day - first_day.day) / 31) / 12
 
-    if years <= 1:
-        return Length.ONE if years == 1 else Length.UNDER_ONE
-    if years < 3:
+    if length_in_years <= 1:
+        return Length.ONE if length_in_years == 1 else Length.UNDER_ONE
+    if length_in_years < 3:
         return Length.UNDER_THREE
-    return Length.UNDER_FIVE if years < 5 else Length.FIVE_OR_MORE
+    return Length.UNDER_FIVE if length_in_years < 5 else Length.FIVE_OR_MORE
 
 
 CategoryCounts = Mapping[HonourCategory, int] | Mapping[MovementCategory, int]

@@ -84,11 +84,11 @@ class Trial:
     looked_up: Mapping[str, object]
     """Values for the requests' `LookedUp` fields, by name."""
 
-    def list_possible_requests(self, kinds: Sequence[type[Request[Any]]] = ()) -> Iterator[Request[Any]]:
+    def list_possible_requests(self, request_classes: Sequence[type[Request[Any]]] = ()) -> Iterator[Request[Any]]:
         """Yield the requests that some input makes acceptable: one for each unit, item or hold that they can name."""
-        for kind in kinds or REQUESTS_BY_CASE[type(self.case)]:
-            if _is_allowed_at(kind, self.case.stage) or self._numbers_first(kind):
-                for request in self._build_requests(kind):
+        for request_class in request_classes or REQUESTS_BY_CASE[type(self.case)]:
+            if _is_allowed_at(request_class, self.case.stage) or self._is_issue_before_numbering(request_class):
+                for request in self._build_requests(request_class):
                     if self._is_possible(request):
                         yield request
 
@@ -100,19 +100,19 @@ class Trial:
                 if self._is_refused(replace(request, **empty_field), _REFUSALS_OF_EMPTY_FIELD):
                     yield name
 
-    def _numbers_first(self, kind: type[Request[Any]]) -> bool:
+    def _is_issue_before_numbering(self, request_class: type[Request[Any]]) -> bool:
         """Return whether this is the issue of a decision without a number, which gives it one first."""
-        return kind is of_decision.Issue and self.case.stage is DecisionStage.SIGNED
+        return request_class is of_decision.Issue and self.case.stage is DecisionStage.SIGNED
 
     def _is_possible(self, request: Request[Any]) -> bool:
-        if self._numbers_first(type(request)):
+        if self._is_issue_before_numbering(type(request)):
             request = of_decision.Number(request.actor)
         if isinstance(request, of_decision.HandInSigned) and not getattr(self.case, "paper", None):
             return False
         has_no_input = isinstance(request, of_round.ConfirmPaperCount | of_sitting.ConfirmPaperCount)
         return not self._is_refused(request, (errors.DomainError,) if has_no_input else _REFUSALS_OF_ANY_INPUT)
 
-    def _is_refused(self, request: Request[Any], refusals: tuple[type[errors.DomainError], ...]) -> bool:
+    def _is_refused(self, request: Request[Any], error_classes: tuple[type[errors.DomainError], ...]) -> bool:
         """Return whether one of these refusals is raised. Both checks run, since a placeholder may fail the first."""
         for check in (
             partial(request.validate_and_apply, self.case, request.to_act("", self.at), self.rulebook),
@@ -121,57 +121,68 @@ class Trial:
             try:
                 check()
             except errors.DomainError as refusal:
-                if isinstance(refusal, refusals):
+                if isinstance(refusal, error_classes):
                     return True
         return False
 
-    def _build_requests(self, kind: type[Request[Any]]) -> Iterator[Request[Any]]:
+    def _build_requests(self, request_class: type[Request[Any]]) -> Iterator[Request[Any]]:
         """Yield a request for each combination of the values to try in its fields."""
-        markers = map_field_markers(kind)
-        hints = map_input_field_types(kind)
+        markers = map_field_markers(request_class)
+        type_hints = map_input_field_types(request_class)
         looked_up_inputs = {name: value for name, value in self.looked_up.items() if markers.get(name) == LookedUp}
-        choices_by_field = {name: self._list_choices(kind, name, hints[name]) for name in _list_fields_to_fill(kind)}
+        choices_by_field = {
+            name: self._list_choices(request_class, name, type_hints[name])
+            for name in _list_fields_to_fill(request_class)
+        }
         actor = replace(self.actor, is_unproved=False)  # a passkey is asked for when the act is sent
 
         for values in product(*choices_by_field.values()):
             inputs: dict[str, Any] = looked_up_inputs | dict(zip(choices_by_field, values, strict=True))
-            request = kind(actor, **inputs)
+            request = request_class(actor, **inputs)
             yield request
             if isinstance(request, of_round.EnterPaperCount) and isinstance(self.case, BlocRound):
                 yield from self._build_counts_with_rows(self.case, request)
 
-    def _build_counts_with_rows(self, round_: BlocRound, entry: of_round.EnterPaperCount) -> Iterator[Request[Any]]:
+    def _build_counts_with_rows(
+        self, round_: BlocRound, count_request: of_round.EnterPaperCount
+    ) -> Iterator[Request[Any]]:
         """Yield the counts that are possible although no nomination waits: on other rows, or in place of a wrong one."""
-        if self._is_refused(entry, (errors.NoCandidates,)):
-            for candidate in list_possible_rows(round_, entry.nominations or (), self.rulebook)[:1]:
-                yield replace(entry, votes=(PaperVotes(candidate.nomination_id, yes=0),))
-        for count in list_replaceable_counts(round_):
-            yield replace(entry, votes=count.votes, replaces=count.ballot_id)
+        if self._is_refused(count_request, (errors.NoCandidates,)):
+            for candidate in list_possible_rows(round_, count_request.nominations or (), self.rulebook)[:1]:
+                yield replace(count_request, votes=(PaperVotes(candidate.nomination_id, yes=0),))
+        for paper_count in list_replaceable_counts(round_):
+            yield replace(count_request, votes=paper_count.votes, replaces=paper_count.ballot_id)
 
-    def _list_choices(self, kind: type[Request[Any]], name: str, hint: Any) -> list[Any]:
+    def _list_choices(self, request_class: type[Request[Any]], field_name: str, type_hint: Any) -> list[Any]:
         """List the values to try in a field: those that the case has for it, or else a placeholder."""
         case = self.case
-        if hasattr(kind, "endpoint") and name == kind.endpoint.parameter:
-            return [*kind.list_path_values(case)]
-        if isinstance(case, BlocRound) and (choices := self._list_round_choices(case, kind, name)) is not None:
+        if hasattr(request_class, "endpoint") and field_name == request_class.endpoint.parameter:
+            return [*request_class.list_path_values(case)]
+        if (
+            isinstance(case, BlocRound)
+            and (choices := self._list_round_choices(case, request_class, field_name)) is not None
+        ):
             return choices
 
-        match case, name:
+        match case, field_name:
             case Sitting() as sitting, "member_id":
                 return [seat.account_id for seat in sitting.voting_seats]
             case Sitting() as sitting, "present":
                 council: Any = self.looked_up.get("council")
                 member_ids = tuple(seat.account_id for seat in sitting.with_seats_of(council).voting_seats)
-                return [sitting.present if kind is of_sitting.CorrectPresence else member_ids]
+                return [sitting.present if request_class is of_sitting.CorrectPresence else member_ids]
             case Decision() as decision, "nomination_id":
                 return [recipient.nomination_id for recipient in decision.current_recipients[:1]]
             case _, "held_at":
                 return [self.at]
-        return [self._build_placeholder(hint)]
+        return [self._build_placeholder(type_hint)]
 
-    def _list_round_choices(self, round_: BlocRound, kind: type[Request[Any]], name: str) -> list[Any] | None:
-        unit_ids = [line.unit_id for line in round_.scores]
-        match name:
+    def _list_round_choices(
+        self, round_: BlocRound, request_class: type[Request[Any]], field_name: str
+    ) -> list[Any] | None:
+        """List the values to try in a field of an act on a round; None if the round has none for this field."""
+        unit_ids = [unit_score.unit_id for unit_score in round_.scores]
+        match field_name:
             case "unit_id":
                 return unit_ids
             case "by_unit_id":
@@ -187,36 +198,41 @@ class Trial:
                 return [round_.leader_unit_id]
             case "table_version":
                 return [round_.table.version if round_.table else 0]
-            case "finals" if kind is score_sheets.AdoptSheets:
+            case "finals" if request_class is score_sheets.AdoptSheets:
                 return [tuple(FinalSheet(unit_id, (), _TEXT) for unit_id in unit_ids)]
             case "finals":
                 return [tuple(FinalScore(unit_id, Decimal(0), _TEXT) for unit_id in unit_ids)]
         return None
 
-    def _build_placeholder(self, hint: Any) -> Any:
-        if get_origin(hint) is Annotated:
-            return _FILE if hint.__metadata__[0] == "file" else self._build_placeholder(get_args(hint)[0])
-        if get_origin(hint) is tuple:
-            return (_TEXT,) if get_args(hint)[0] is str else ()
-        if isinstance(hint, type) and issubclass(hint, Enum):
-            return next(iter(hint))
-        by_type: dict[type, object] = {str: _TEXT, bool: True, int: 1, Decimal: Decimal(0)}
-        return (by_type | {datetime: self.at + _FAR_AHEAD, date: to_local_date(self.at)}).get(hint, {})
+    def _build_placeholder(self, type_hint: Any) -> Any:
+        if get_origin(type_hint) is Annotated:
+            return _FILE if type_hint.__metadata__[0] == "file" else self._build_placeholder(get_args(type_hint)[0])
+        if get_origin(type_hint) is tuple:
+            return (_TEXT,) if get_args(type_hint)[0] is str else ()
+        if isinstance(type_hint, type) and issubclass(type_hint, Enum):
+            return next(iter(type_hint))
+        placeholders_by_type: dict[type, object] = {str: _TEXT, bool: True, int: 1, Decimal: Decimal(0)}
+        return (placeholders_by_type | {datetime: self.at + _FAR_AHEAD, date: to_local_date(self.at)}).get(
+            type_hint, {}
+        )
 
 
 @cache
-def _is_allowed_at(kind: type[Request[Any]], stage: str) -> bool:
-    return any(row.act is kind.act and stage in row.at for row in kind.procedure.transitions)
+def _is_allowed_at(request_class: type[Request[Any]], stage: str) -> bool:
+    return any(
+        transition.act is request_class.act and stage in transition.at
+        for transition in request_class.procedure.transitions
+    )
 
 
 @cache
-def _list_fields_to_fill(kind: type[Request[Any]]) -> tuple[str, ...]:
+def _list_fields_to_fill(request_class: type[Request[Any]]) -> tuple[str, ...]:
     """List a request's required fields, and its reasons and files, which some cases require."""
-    markers = map_field_markers(kind)
-    inputs = map_input_field_types(kind)
+    markers = map_field_markers(request_class)
+    input_types = map_input_field_types(request_class)
     required_names = {
         request_field.name
-        for request_field in fields(kind)
+        for request_field in fields(request_class)
         if request_field.default is MISSING and request_field.default_factory is MISSING
     }
-    return tuple(name for name in inputs if name in required_names or markers.get(name) in _EMPTY_BY_MARKER)
+    return tuple(name for name in input_types if name in required_names or markers.get(name) in _EMPTY_BY_MARKER)

@@ -59,7 +59,7 @@ class Act:
     reason: str = ""
     attachments: tuple[DocumentReference, ...] = ()
     asked: str = ""
-    """The hash of the user's input; empty if none is stored."""
+    """The input hash: a hash of what the user sent; empty if none is stored."""
 
 
 @dataclass(frozen=True)
@@ -95,6 +95,7 @@ class Change(Generic[StateT]):
 
     state: StateT
     facts: Mapping[str, str] = field(default_factory=dict)
+    """The details for the audit entry."""
 
 
 ApplyEffects = Callable[[StateT], Change[StateT]]
@@ -113,12 +114,12 @@ class Transition(Generic[ActT, StageT]):
     to: StageT | None
     roles: tuple[Role, ...]
     tag: str
-    """The audit tag, ``source:subject:act``."""
+    """The event type of the audit entry, ``source:subject:act``."""
     needs_reason: bool = False
     back: ActT | None = None
-    """The act that reverses this one if it was a mistake."""
+    """The undo: the act that reverses this one if it was a mistake."""
     departures: tuple[Departure, ...] = field(default=(), kw_only=True)
-    """The kinds of exception under which the auditor finds the act."""
+    """The audit exceptions: the kinds under which the auditor finds the act."""
     signal: str = ""
     """The name of the Temporal signal by which a round, sitting or decision sends this act to a nomination."""
     caused_by: tuple[StrEnum, ...] = ()
@@ -147,7 +148,10 @@ def define_transition(
     notice: str = "",
     blocks: bool = True,
 ) -> Transition[ActT, StageT]:
-    """Define a row of a procedure. ``departure`` is required, so every act says whether auditors list it."""
+    """Define a row of a procedure: the roles ``by`` may do the act at the stages ``at``, and it leads to ``to``.
+
+    ``departure`` is required, so every act says whether auditors list it. `Transition` describes the other fields.
+    """
     departures = departure if isinstance(departure, tuple) else (departure,)
     return Transition(
         act=act,
@@ -182,6 +186,7 @@ class Procedure(Generic[ActT, StageT]):
     """All transitions of one type of case. An act may have several, for different stages."""
 
     noun: str
+    """The case type, such as ``round``."""
     transitions: tuple[Transition[ActT, StageT], ...]
     binds: bool = False
     """Whether its acts bind the province or grant authority, and so need a passkey confirmation."""
@@ -232,7 +237,7 @@ class Procedure(Generic[ActT, StageT]):
         return sorted(roles)
 
     def get_act_of_tag(self, tag: str) -> ActT:
-        return {row.tag: row.act for row in self.transitions}[tag]
+        return {transition.tag: transition.act for transition in self.transitions}[tag]
 
     def check_proved(self, actor: Actor) -> None:
         """Raise AccountRequiresPasskey if this procedure's acts need a passkey and the actor has not confirmed with one yet."""
@@ -277,8 +282,8 @@ def build_undoable_last_act(permission: Permit[ActT, StageT]) -> LastAct | None:
     return LastAct(permission.transition.act.value, capacity.role, capacity.scope_id)
 
 
-def drop_empty_values(facts: Mapping[str, str]) -> dict[str, str]:
-    return {name: value for name, value in facts.items() if value}
+def drop_empty_values(details: Mapping[str, str]) -> dict[str, str]:
+    return {name: value for name, value in details.items() if value}
 
 
 def build_audit_entry(
@@ -287,7 +292,7 @@ def build_audit_entry(
     chain: str,
     stage_from: StrEnum,
     stage_to: StrEnum,
-    facts: dict[str, str] | None = None,
+    details: dict[str, str] | None = None,
     *,
     on_behalf_of: str = "",
 ) -> Entry:
@@ -296,7 +301,7 @@ def build_audit_entry(
     An act is done on behalf of the unit, bloc or body where the role is held, unless
     ``on_behalf_of`` names another (the Chairman, for whom a vice-chairman signs).
     """
-    common_facts = {
+    common_details = {
         INPUT_HASH_FACT: act.asked,
         IN_PLACE_OF_FACT: permit.capacity.in_place_of,
         INHERITED_FROM_FACT: permit.capacity.inherited_from,
@@ -315,7 +320,7 @@ def build_audit_entry(
         reason=act.reason,
         on_behalf_of=on_behalf_of or permit.capacity.scope_id,
         attachments=act.attachments,
-        facts=(facts or {}) | drop_empty_values(common_facts),
+        facts=(details or {}) | drop_empty_values(common_details),
     )
 
 
@@ -324,17 +329,17 @@ def build_case_step(
     after: CaseT,
     permission: Permit[ActT, StageT],
     act: Act,
-    facts: dict[str, str],
+    details: dict[str, str],
     *,
     to: StageT | None = None,
     on_behalf_of: str = "",
 ) -> Step[CaseT]:
-    """Build the step to ``after``: set stage, stage time and revision, and make the audit entry.
+    """Build the step from the case ``before`` to the case ``after``: set stage and revision, and make the audit entry.
 
     Pass ``to`` if the act's code, not the table, chooses the next stage.
     """
     stage = to or permission.transition.to or before.stage
-    entry = build_audit_entry(permission, act, before.chain, before.stage, stage, facts, on_behalf_of=on_behalf_of)
+    entry = build_audit_entry(permission, act, before.chain, before.stage, stage, details, on_behalf_of=on_behalf_of)
     stage_since = after.stage_since if stage is before.stage else act.at
     if "last_act" in after.__dataclass_fields__:
         after = replace(after, last_act=build_undoable_last_act(permission))
@@ -343,8 +348,8 @@ def build_case_step(
 
 def may_undo_last_act(case: Undoable, actor: Actor, at: datetime) -> bool:
     """Return whether the actor has the role in which the case's last undoable act was done."""
-    last = case.last_act
-    return last is not None and actor.holds(last.role, last.scope_id, at)
+    last_act = case.last_act
+    return last_act is not None and actor.holds(last_act.role, last_act.scope_id, at)
 
 
 def undo_last_act(
@@ -363,6 +368,6 @@ def undo_last_act(
         raise errors.ActedOnSince()
 
     before = before or case
-    facts = {"taken_back": case.last_act.act}
-    entry = build_audit_entry(permission, act, case.chain, case.stage, before.stage, facts)
+    details = {"taken_back": case.last_act.act}
+    entry = build_audit_entry(permission, act, case.chain, case.stage, before.stage, details)
     return Step(replace(before, revision=case.revision + 1, last_act=None), entry)

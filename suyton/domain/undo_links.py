@@ -79,8 +79,8 @@ class UndoLinks:
     """The undos among some audit entries, which must be in sequence within each chain."""
 
     def __init__(self, entries: Iterable[SealedEntry]) -> None:
-        self._undoes: dict[tuple[str, int], LinkedAct] = {}
-        self._undone_by: dict[tuple[str, int], LinkedAct] = {}
+        self._undone_acts_by_undo: dict[tuple[str, int], LinkedAct] = {}
+        self._undos_by_undone_act: dict[tuple[str, int], LinkedAct] = {}
         entries_by_chain: defaultdict[str, list[SealedEntry]] = defaultdict(list)
         for sealed_entry in entries:
             if rule := UNDO_RULES.get(sealed_entry.entry.tag):
@@ -88,23 +88,27 @@ class UndoLinks:
             entries_by_chain[sealed_entry.entry.chain].append(sealed_entry)
 
     def get_link(self, entry: SealedEntry) -> UndoLink:
-        return UndoLink(self._undoes.get(_get_key(entry)), self._undone_by.get(_get_key(entry)))
+        return UndoLink(self._undone_acts_by_undo.get(_get_key(entry)), self._undos_by_undone_act.get(_get_key(entry)))
 
     def _apply_undo(self, undo: SealedEntry, rule: UndoRule, earlier_entries: Sequence[SealedEntry]) -> None:
         """Link an undo to the latest act that fits its rule and still stands, and to the amendments since."""
         amendments = []
-        shared_fact = undo.entry.facts.get(rule.same_fact)
-        for candidate in reversed(earlier_entries):
-            if _get_key(candidate) in self._undone_by:
+        shared_detail = undo.entry.facts.get(rule.same_fact)
+        for earlier_entry in reversed(earlier_entries):
+            if _get_key(earlier_entry) in self._undos_by_undone_act:
                 continue
-            if candidate.entry.tag in rule.amendments:
-                amendments.append(candidate)
-            elif candidate.entry.tag in rule.tags and candidate.entry.facts.get(rule.same_fact) == shared_fact:
-                self._undoes[_get_key(undo)] = _build_linked_act(candidate)
-                self._undone_by |= dict.fromkeys(map(_get_key, (candidate, *amendments)), _build_linked_act(undo))
+            if earlier_entry.entry.tag in rule.amendments:
+                amendments.append(earlier_entry)
+            elif (
+                earlier_entry.entry.tag in rule.tags and earlier_entry.entry.facts.get(rule.same_fact) == shared_detail
+            ):
+                self._undone_acts_by_undo[_get_key(undo)] = _build_linked_act(earlier_entry)
+                self._undos_by_undone_act |= dict.fromkeys(
+                    map(_get_key, (earlier_entry, *amendments)), _build_linked_act(undo)
+                )
                 # If the undone act was itself an undo, the act that it had reversed is in force again.
-                if restored_act := self._undoes.get(_get_key(candidate)):
-                    self._undone_by.pop((candidate.entry.chain, restored_act.sequence), None)
+                if restored_act := self._undone_acts_by_undo.get(_get_key(earlier_entry)):
+                    self._undos_by_undone_act.pop((earlier_entry.entry.chain, restored_act.sequence), None)
                 return
 
 
@@ -114,6 +118,5 @@ def _get_key(sealed_entry: SealedEntry) -> tuple[str, int]:
 
 def _build_linked_act(sealed_entry: SealedEntry) -> LinkedAct:
     entry = sealed_entry.entry
-    return LinkedAct(
-        sealed_entry.sequence, entry.tag, entry.at, "" if entry.role == Role.PROCESS else entry.account_name
-    )
+    author_name = "" if entry.role == Role.PROCESS else entry.account_name
+    return LinkedAct(sealed_entry.sequence, entry.tag, entry.at, by=author_name)

@@ -48,7 +48,7 @@ def list_unsent_acts_of_round(
             yield case.id, placing_act
 
         is_in_ballot = case.stage is NominationStage.IN_BALLOT
-        is_first_ballot_open = is_voting and round_.second is None
+        is_first_ballot_open = is_voting and round_.second is None  # no second ballot
         result_act = result_acts_by_id.get(case.id)
         if result_act and (placing_act or is_in_ballot):
             # A tied nomination stays in the ballot, so only its outcome code shows that the result has arrived.
@@ -70,7 +70,7 @@ def _find_candidate_ids(round_: BlocRound) -> set[str]:
     """Find the nominations that are in a count with a quorum, or on the open ballot."""
     candidate_ids: set[str] = set()
     if round_.tally and round_.tally.quorum_met:
-        candidate_ids.update(line.nomination_id for line in round_.tally.lines)
+        candidate_ids.update(candidate_tally.nomination_id for candidate_tally in round_.tally.lines)
     if round_.stage is RoundStage.BALLOTING:
         candidate_ids.update(candidate.nomination_id for candidate in list_unwithdrawn_candidates(round_))
     return candidate_ids
@@ -94,11 +94,11 @@ def _find_act_adding_to_ballot(round_: BlocRound, candidate: Nomination) -> List
     return dict(round_signals.list_acts_on_ballot_opening(round_, [candidate])).get(candidate.id)
 
 
-def list_unsent_acts_of_sitting(sitting: Sitting, reserved: Sequence[Nomination]) -> Iterator[AddressedAct]:
+def list_unsent_acts_of_sitting(sitting: Sitting, reserved_nominations: Sequence[Nomination]) -> Iterator[AddressedAct]:
     """Yield the acts that a sitting has not delivered to the nominations that it reserved or that still wait for it."""
-    reserved_ids = [case.id for case in reserved]
+    reserved_ids = [case.id for case in reserved_nominations]
     listed_ids = {item.nomination_id for item in sitting.all_items}
-    waiting_ids = (case.id for case in reserved if case.stage is NominationStage.AWAITING_COUNCIL)
+    waiting_ids = (case.id for case in reserved_nominations if case.stage is NominationStage.AWAITING_COUNCIL)
     acts = [*sitting_signals.list_acts_on_listing(sitting, waiting_ids)]
     acts += sitting_signals.list_acts_on_undone_listing(
         sitting, (case_id for case_id in reserved_ids if case_id not in listed_ids)
@@ -120,9 +120,11 @@ def list_unsent_acts_of_sitting(sitting: Sitting, reserved: Sequence[Nomination]
     return ((case_id, act) for case_id, act in acts if case_id in reserved_ids)
 
 
-def list_unsent_acts_of_decision(decision: Decision, reserved: Sequence[Nomination]) -> Iterator[AddressedAct]:
+def list_unsent_acts_of_decision(
+    decision: Decision, reserved_nominations: Sequence[Nomination]
+) -> Iterator[AddressedAct]:
     """Yield the acts that a decision may not have delivered. Idempotency keys identify any that were delivered."""
-    reserved_ids = {case.id for case in reserved}
+    reserved_ids = {case.id for case in reserved_nominations}
     recipient_ids = {recipient.nomination_id for recipient in decision.current_recipients}
     yield from decision_signals.list_acts_on_annulment(decision)
 

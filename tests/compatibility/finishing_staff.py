@@ -102,7 +102,7 @@ def finish_every_nomination(staff):
         give_up_at = time.monotonic() + STALL_SECONDS
         while stages := read_open_stages(staff):
             assert time.monotonic() < give_up_at, (stages, refusals)
-            done_before = staff.player.done
+            done_before = staff.player.new_act_count
             refusals.clear()
             acts = {
                 (task["act"], task["subject"], login): partial(HANDLERS[task["act"]], staff, login, task)
@@ -112,7 +112,7 @@ def finish_every_nomination(staff):
             list(pool.map(try_act, acts, acts.values()))
             for start_lists in (convene_sittings, draft_decisions):
                 try_act(start_lists.__name__, partial(start_lists, staff))
-            if staff.player.done > done_before:
+            if staff.player.new_act_count > done_before:
                 give_up_at = time.monotonic() + STALL_SECONDS
             else:
                 time.sleep(PAUSE_SECONDS)

@@ -85,13 +85,13 @@ def _player_with_output(at: datetime) -> tuple[list[str], StoryPlayer]:
 def test_an_act_of_this_run_is_reported_as_done():
     lines, player = _player_with_output(NOW + timedelta(seconds=1))
     assert "✓" in lines[0]
-    assert (player.done, player.found_done) == (1, 0)
+    assert (player.new_act_count, player.earlier_act_count) == (1, 0)
 
 
 def test_an_act_of_an_earlier_run_is_reported_as_already_there():
     lines, player = _player_with_output(NOW - timedelta(seconds=1))
     assert "đã có" in lines[0]  # already has
-    assert (player.done, player.found_done) == (0, 1)
+    assert (player.new_act_count, player.earlier_act_count) == (0, 1)
 
 
 def test_an_act_of_an_earlier_run_stands_though_this_run_names_later_times():

@@ -27,8 +27,8 @@ from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.procedure import Procedure, Scopes
 from suyton.domain.record import fact_acts as fact_keeping
 from suyton.domain.record import linking
-from suyton.domain.record.fact_acts import FactAct, FactStanding, YearAct, YearStanding
-from suyton.domain.record.linking import RecordAct, RecordStanding
+from suyton.domain.record.fact_acts import FactAct, FactStanding, YearAct, YearStatus
+from suyton.domain.record.linking import RecordAct, RecordLinkStatus
 from suyton.domain.round import procedure as round_procedure
 from suyton.domain.round import state as round_state
 from suyton.domain.round.procedure import RoundAct, RoundStage
@@ -79,8 +79,8 @@ CASE_TYPES = {
     ),
     "account": CaseType(OF_PEOPLE, PersonAct, PersonStage, SCOPE_OF),
     "fact": CaseType(fact_keeping.PROCEDURE, FactAct, FactStanding, AT_RECORD),
-    "fact_year": CaseType(fact_keeping.YEAR_PROCEDURE, YearAct, YearStanding, AT_RECORD),
-    "record": CaseType(linking.PROCEDURE, RecordAct, RecordStanding, AT_RECORD),
+    "fact_year": CaseType(fact_keeping.YEAR_PROCEDURE, YearAct, YearStatus, AT_RECORD),
+    "record": CaseType(linking.PROCEDURE, RecordAct, RecordLinkStatus, AT_RECORD),
     "history_import": CaseType(history_import.PROCEDURE, ImportAct, ImportStage, {Role.STANDING_OFFICER: cases.BODY}),
     "unit": CaseType(unit_procedure.PROCEDURE, UnitAct, UnitStage, KEEPERS),
     "bloc": CaseType(blocs.PROCEDURE, BlocAct, BlocYearStage, KEEPERS),

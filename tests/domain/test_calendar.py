@@ -37,7 +37,7 @@ def test_a_limit_ends_at_close_of_business_of_its_last_working_day(start, days, 
 
 def test_the_day_is_the_one_in_hanoi_not_in_greenwich():
     late_on_thursday_in_greenwich = datetime(2024, 1, 4, 20, tzinfo=UTC)
-    assert deadline_in_working_days(late_on_thursday_in_greenwich, days=1, rulebook=RULES) == build_hanoi_time(
+    assert deadline_in_working_days(late_on_thursday_in_greenwich, day_count=1, rulebook=RULES) == build_hanoi_time(
         2024, 1, 8, 17
     )
 
@@ -47,7 +47,7 @@ def test_a_saturday_worked_in_exchange_counts():
     assert not is_working_day(saturday, RULES)
     swapped = replace(build_rulebook(days_off=(date(2024, 4, 29),)), days_worked=(saturday,))
     assert is_working_day(saturday, swapped)
-    assert deadline_in_working_days(build_hanoi_time(2024, 5, 3), days=1, rulebook=swapped) == build_hanoi_time(
+    assert deadline_in_working_days(build_hanoi_time(2024, 5, 3), day_count=1, rulebook=swapped) == build_hanoi_time(
         2024, 5, 4, 17
     )
 

@@ -99,7 +99,7 @@ class RowMatcher:
             if answer not in {record.id, NEW}:
                 answer = ""
             posts = self._posts[record.id]
-            record_description = describe_record(record, post=posts[-1] if posts else "")
+            record_description = describe_record(record, job_title=posts[-1] if posts else "")
             self.questions[text] = AmbiguousName(
                 name=text, code=record.id, known=record_description, answer=answer, is_nominee=True
             )

@@ -28,7 +28,7 @@ def load_findings(
 
 def load_appraisal_findings(database: Database, reader: Reader, case: Nomination) -> list[Finding]:
     """List the findings that the appraiser should see in addition to the eligibility verdict."""
-    doubts = database.final_checks.list_doubts(case, reader.at)
+    doubts = database.final_checks.list_warnings(case, reader.at)
     _log_read_if_disciplinary(database, reader, case, doubts)
     return doubts
 

@@ -73,26 +73,28 @@ def submit_and_check_scores(player: StoryPlayer, script: RoundScript) -> None:
 
 
 def submit_self_score(player: StoryPlayer, script: RoundScript, candidate: CandidateScript) -> None:
-    unit = candidate.unit_id
+    unit_id = candidate.unit_id
     score = str(candidate.self_score)
-    body = {"unit_id": unit, "score": score}
+    body = {"unit_id": unit_id, "score": score}
     message = f"Tự chấm {score} điểm"
-    act_on_round(player, script, unit, "self-scores", f"self:{unit}", body, message)
+    act_on_round(player, script, unit_id, path="self-scores", step=f"self:{unit_id}", body=body, message=message)
 
 
 def submit_cross_check(player: StoryPlayer, script: RoundScript, candidate: CandidateScript) -> None:
-    unit = candidate.unit_id
+    unit_id = candidate.unit_id
     score = str(candidate.checked_score)
-    checker = script.get_cross_checker_id(candidate)
-    message = f"Chấm chéo {unit}: {score} điểm"
-    body = {"unit_id": unit, "by_unit_id": checker, "score": score, "reason": CHECK_REASON}
-    act_on_round(player, script, checker, "cross-checks", f"check:{unit}", body, message)
+    checker_id = script.get_cross_checker_id(candidate)
+    message = f"Chấm chéo {unit_id}: {score} điểm"
+    body = {"unit_id": unit_id, "by_unit_id": checker_id, "score": score, "reason": CHECK_REASON}
+    act_on_round(player, script, checker_id, path="cross-checks", step=f"check:{unit_id}", body=body, message=message)
 
 
 def adopt_checked_scores(player: StoryPlayer, script: RoundScript) -> None:
-    finals = [{"unit_id": c.unit_id, "score": str(c.checked_score)} for c in script.candidates]
+    finals = [{"unit_id": candidate.unit_id, "score": str(candidate.checked_score)} for candidate in script.candidates]
     message = "Hội nghị thông qua bảng điểm"
-    act_on_round(player, script, script.leader_login, "adoption", "adopt", {"finals": finals}, message)
+    act_on_round(
+        player, script, script.leader_login, path="adoption", step="adopt", body={"finals": finals}, message=message
+    )
 
 
 def play_bloc_ballot(player: StoryPlayer, script: RoundScript) -> Json:
@@ -100,7 +102,9 @@ def play_bloc_ballot(player: StoryPlayer, script: RoundScript) -> Json:
     leader_login = script.leader_login
     path = f"/rounds/{script.id}"
     body = {"closes_at": format_time_from_now(BALLOT_TIME)}
-    act_on_round(player, script, leader_login, "ballot", "ballot", body, "Mở bỏ phiếu kín suy tôn")
+    act_on_round(
+        player, script, leader_login, path="ballot", step="ballot", body=body, message="Mở bỏ phiếu kín suy tôn"
+    )
 
     ballot_id = player.fetch_json(leader_login, path)["ballot_id"]
     slate_ids = {
@@ -125,17 +129,17 @@ def play_bloc_ballot(player: StoryPlayer, script: RoundScript) -> Json:
 def report_round_result(player: StoryPlayer, script: RoundScript) -> None:
     body = {"minutes": [upload_bloc_minutes(player, script.leader_login, script.id)]}
     message = "Báo cáo kết quả suy tôn kèm biên bản lên cơ quan thường trực"
-    act_on_round(player, script, script.leader_login, "report", "report", body, message)
-    for nomination in list_nomination_ids(script):
-        path = f"/nominations/{nomination}"
+    act_on_round(player, script, script.leader_login, path="report", step="report", body=body, message=message)
+    for nomination_id in list_nomination_ids(script):
+        path = f"/nominations/{nomination_id}"
         player.wait_until_past_stages(script.leader_login, path, {"in_bloc", "in_ballot", "acclaimed"})
 
 
 def build_scripted_voter_choices(script: RoundScript, voter_index: int) -> dict[str, str]:
     """Build one voter's choices. A candidate gets its yes votes from itself and the voters listed after it."""
-    voters = len(script.candidates)
+    voter_count = len(script.candidates)
     return {
-        build_nomination_id(script, candidate): "yes" if (voter_index - index) % voters < candidate.votes else "no"
+        build_nomination_id(script, candidate): "yes" if (voter_index - index) % voter_count < candidate.votes else "no"
         for index, candidate in enumerate(script.candidates)
     }
 
@@ -148,27 +152,27 @@ def list_nomination_ids(script: RoundScript) -> list[str]:
     return [build_nomination_id(script, candidate) for candidate in script.candidates]
 
 
-def upload_bloc_minutes(player: StoryPlayer, leader: str, round_id: str) -> Json:
+def upload_bloc_minutes(player: StoryPlayer, leader_login: str, round_id: str) -> Json:
     """Download the rendered minutes, and upload them as if signed and scanned."""
-    person = player.site.get_or_sign_in_user(leader)
+    user = player.site.get_or_sign_in_user(leader_login)
     name = player.translate_term("paper", "conference_minutes")
     path = f"/rounds/{round_id}/papers/bloc_minutes"
-    pdf: bytes = player.site.send("GET", path, headers=person.headers)
-    return person.upload_document(f"{name}.pdf", "selection_minutes", pdf)
+    pdf: bytes = player.site.send("GET", path, headers=user.headers)
+    return user.upload_document(f"{name}.pdf", "selection_minutes", pdf)
 
 
 def upload_dossier_paper(player: StoryPlayer, login: str, kind: str, year: int) -> Json:
-    person = player.site.get_or_sign_in_user(login)
+    user = player.site.get_or_sign_in_user(login)
     title = player.translate_term("paper", kind)
     province = read_province_file(BAC_KAN)
     try:
         unit = get_officers_unit(province, login)
     except LookupError:
-        return person.upload_document(f"{kind}-{login}-{year}.txt", kind, f"{title} năm {year}: {login}.\n")
+        return user.upload_document(f"{kind}-{login}-{year}.txt", kind, f"{title} năm {year}: {login}.\n")
     paper = UnitPaper(
         kind=kind, title=title, year=year, deed=_invent_unit_achievement(unit.id, year), honoured=unit.name
     )
-    return person.upload_document(f"{title} {year}.pdf", kind, render_unit_paper(province, unit, paper))
+    return user.upload_document(f"{title} {year}.pdf", kind, render_unit_paper(province, unit, paper))
 
 
 def _invent_unit_achievement(unit_id: str, year: int) -> str:

@@ -27,11 +27,15 @@ def play_late_dossier(player: StoryPlayer, award_id: str) -> None:
         "plan": "Giải quyết hồ sơ trực tuyến.",
     }
     movement_id = extract_case_id(
-        player.perform_act(STANDING_OFFICER, "/movements", "movement", plan, "Phát động phong trào")
+        player.perform_act(STANDING_OFFICER, "/movements", step="movement", body=plan, message="Phát động phong trào")
     )
     last_day = {"dossiers_due_on": str(today - DAYS_LATE)}
     player.perform_act(
-        STANDING_OFFICER, f"/movements/{movement_id}/last-day", "last-day", last_day, "Đặt hạn nộp hồ sơ"
+        STANDING_OFFICER,
+        f"/movements/{movement_id}/last-day",
+        step="last-day",
+        body=last_day,
+        message="Đặt hạn nộp hồ sơ",
     )
 
     proposal = {
@@ -46,19 +50,25 @@ def play_late_dossier(player: StoryPlayer, award_id: str) -> None:
         "dossier": [upload_dossier_paper(player, LATE_UNIT, kind, reviewed_on.year) for kind in DOSSIER_PAPER_KINDS],
     }
     nomination_id = extract_case_id(
-        player.perform_act(LATE_UNIT, "/nominations", "late", proposal, "Gửi hồ sơ sau hạn")
+        player.perform_act(LATE_UNIT, "/nominations", step="late", body=proposal, message="Gửi hồ sơ sau hạn")
     )
 
     waiver = {"reason": "Đơn vị phải tập trung chống dịch trong tuần hết hạn nộp."}
     player.perform_act(
-        CHAIRMAN, f"/nominations/{nomination_id}/lateness-waiver", "waiver", waiver, "Nhận hồ sơ nộp muộn"
+        CHAIRMAN,
+        f"/nominations/{nomination_id}/lateness-waiver",
+        step="waiver",
+        body=waiver,
+        message="Nhận hồ sơ nộp muộn",
     )
 
 
-def play_undone_refusal(player: StoryPlayer, nomination: str) -> None:
+def play_undone_refusal(player: StoryPlayer, nomination_id: str) -> None:
     """Refuse the wrong dossier at its appraisal, and undo that."""
-    path = f"/nominations/{nomination}"
+    path = f"/nominations/{nomination_id}"
     refusal = {"reason": "Báo cáo không có số liệu."}
     remark = {"remark": "Ghi nhầm sang hồ sơ của đơn vị khác."}
-    player.perform_act(STANDING_OFFICER, f"{path}/refusal", "refusal", refusal, "Thẩm định không đạt")
-    player.perform_act(STANDING_OFFICER, f"{path}/taking-back", "undo", remark, "Rút lại kết quả thẩm định")
+    player.perform_act(STANDING_OFFICER, f"{path}/refusal", step="refusal", body=refusal, message="Thẩm định không đạt")
+    player.perform_act(
+        STANDING_OFFICER, f"{path}/taking-back", step="undo", body=remark, message="Rút lại kết quả thẩm định"
+    )

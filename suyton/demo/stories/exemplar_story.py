@@ -8,12 +8,12 @@ from suyton.domain.errors import NotAwarded
 from suyton.domain.features.exemplars.model import build_exemplar_id
 
 NOMINATION_ID = "2023.vhxh.ban-dan-toc.provincial_emulation_flag"
-OFFICE = "so-noi-vu"
-UNIT = "ban-dan-toc"
-PERSON = "Triệu Thị Mai"
-DONE = "so-khoa-hoc"
+STANDING_OFFICER_LOGIN = "so-noi-vu"
+EXEMPLAR_UNIT_ID = "ban-dan-toc"
+PERSON_NAME = "Triệu Thị Mai"
+FINISHED_UNIT_ID = "so-khoa-hoc"
 """The unit that has applied the exemplar's method."""
-UNDER_WAY = "so-lao-dong"
+APPLYING_UNIT_ID = "so-lao-dong"
 """The unit that is still applying it."""
 TITLE_AND_SECTOR: Json = {"title": "Nhận hồ sơ ngay tại chợ phiên", "sector": "administration"}
 METHOD: Json = TITLE_AND_SECTOR | {
@@ -29,8 +29,8 @@ METHOD: Json = TITLE_AND_SECTOR | {
         {"what": "Trả kết quả ở phiên chợ sau"},
     ],
     "needs": "Hai cán bộ, một người nói được tiếng Tày.\n400 nghìn đồng mỗi phiên.",
-    "contact": f"Bà {PERSON}, Văn phòng Ban Dân tộc",
-    "people": [PERSON],
+    "contact": f"Bà {PERSON_NAME}, Văn phòng Ban Dân tộc",
+    "people": [PERSON_NAME],
 }
 
 
@@ -45,27 +45,34 @@ def play_exemplar_story(player: StoryPlayer) -> None:
         return player.site.get_or_sign_in_user(login).upload_document(f"{title}.txt", kind, f"{title} (minh họa).\n")
 
     try:
-        perform_act(OFFICE, "open_exemplar", "/exemplars", TITLE_AND_SECTOR | {"nomination_id": NOMINATION_ID})
+        perform_act(
+            STANDING_OFFICER_LOGIN, "open_exemplar", "/exemplars", TITLE_AND_SECTOR | {"nomination_id": NOMINATION_ID}
+        )
     except Refused as refusal:
         if refusal.code == NotAwarded.code:  # a demo user has cancelled the award
             return
         raise
-    if player.fetch_json(OFFICE, exemplar_path)["stage"] == "forgotten":
+    if player.fetch_json(STANDING_OFFICER_LOGIN, exemplar_path)["stage"] == "forgotten":
         return
 
-    perform_act(UNIT, "write_exemplar", f"{exemplar_path}/method", METHOD)
+    perform_act(EXEMPLAR_UNIT_ID, "write_exemplar", f"{exemplar_path}/method", METHOD)
     perform_act(
-        UNIT,
+        EXEMPLAR_UNIT_ID,
         "record_consent",
         f"{exemplar_path}/consents",
-        {"person": PERSON, "paper": upload_sample_paper(UNIT, "consent")},
+        {"person": PERSON_NAME, "paper": upload_sample_paper(EXEMPLAR_UNIT_ID, "consent")},
     )
-    publication = {"revision": player.fetch_json(OFFICE, exemplar_path)["revision"]}
-    perform_act(OFFICE, "publish_exemplar", f"{exemplar_path}/publication", publication)
+    publication = {"revision": player.fetch_json(STANDING_OFFICER_LOGIN, exemplar_path)["revision"]}
+    perform_act(STANDING_OFFICER_LOGIN, "publish_exemplar", f"{exemplar_path}/publication", publication)
 
     aims = {"before": "12", "aim": "5", "until": str(player.site.fetch_server_time().date() + timedelta(90))}
-    for unit_id in (DONE, UNDER_WAY):
+    for unit_id in (FINISHED_UNIT_ID, APPLYING_UNIT_ID):
         perform_act(unit_id, "take_up_exemplar", f"{exemplar_path}/uptakes", aims | {"unit_id": unit_id})
-    result = {"reached": "5", "proof": upload_sample_paper(DONE, "uptake_proof")}
-    perform_act(DONE, "report_uptake", f"{exemplar_path}/uptakes/{DONE}/result", result)
-    perform_act(OFFICE, "confirm_uptake", f"{exemplar_path}/uptakes/{DONE}/confirmation", {"is_confirmed": True})
+    result = {"reached": "5", "proof": upload_sample_paper(FINISHED_UNIT_ID, "uptake_proof")}
+    perform_act(FINISHED_UNIT_ID, "report_uptake", f"{exemplar_path}/uptakes/{FINISHED_UNIT_ID}/result", result)
+    perform_act(
+        STANDING_OFFICER_LOGIN,
+        "confirm_uptake",
+        f"{exemplar_path}/uptakes/{FINISHED_UNIT_ID}/confirmation",
+        {"is_confirmed": True},
+    )

@@ -15,18 +15,20 @@ YEAR = 2024
 STORY_ID = f"bac-kan-{YEAR}"
 FLAG = "provincial_emulation_flag"
 CERTIFICATE = "provincial_certificate_of_merit"
-FOR_WEEKS = timedelta(days=30)
+LONG_VOTING_TIME = timedelta(days=30)
 
 # Everything below is invented: no source tells how this year went.
 
 
-def _build_candidate(unit_id: str, award_id: str, score: str, votes: int, self_score: str = "") -> CandidateScript:
+def _build_candidate(
+    unit_id: str, award_id: str, score: str, yes_vote_count: int, self_score: str = ""
+) -> CandidateScript:
     return CandidateScript(
         unit_id=unit_id,
         award_id=award_id,
         self_score=Decimal(self_score or score),
         checked_score=Decimal(score),
-        votes=votes,
+        votes=yes_vote_count,
     )
 
 
@@ -35,10 +37,10 @@ ECONOMY = RoundScript(
     YEAR,
     "so-tai-chinh",
     (
-        _build_candidate("so-tai-chinh", FLAG, "97.0", 4, self_score="98.0"),
-        _build_candidate("so-xay-dung", CERTIFICATE, "94.0", 1),
-        _build_candidate("so-nong-nghiep", CERTIFICATE, "96.0", 4),
-        _build_candidate("so-cong-thuong", CERTIFICATE, "95.5", 3),
+        _build_candidate("so-tai-chinh", FLAG, score="97.0", yes_vote_count=4, self_score="98.0"),
+        _build_candidate("so-xay-dung", CERTIFICATE, score="94.0", yes_vote_count=1),
+        _build_candidate("so-nong-nghiep", CERTIFICATE, score="96.0", yes_vote_count=4),
+        _build_candidate("so-cong-thuong", CERTIFICATE, score="95.5", yes_vote_count=3),
     ),
 )
 INTERNAL_AFFAIRS = RoundScript(
@@ -46,9 +48,9 @@ INTERNAL_AFFAIRS = RoundScript(
     YEAR,
     "van-phong",
     (
-        _build_candidate("thanh-tra", CERTIFICATE, "95.0", 3),
-        _build_candidate("so-tu-phap", FLAG, "96.5", 3),
-        _build_candidate("van-phong", CERTIFICATE, "94.5", 1),
+        _build_candidate("thanh-tra", CERTIFICATE, score="95.0", yes_vote_count=3),
+        _build_candidate("so-tu-phap", FLAG, score="96.5", yes_vote_count=3),
+        _build_candidate("van-phong", CERTIFICATE, score="94.5", yes_vote_count=1),
     ),
 )
 CULTURE = RoundScript(
@@ -56,10 +58,10 @@ CULTURE = RoundScript(
     YEAR,
     "pho-khoi",
     (
-        _build_candidate("so-y-te", FLAG, "97.0", 10),
-        _build_candidate("ban-dan-toc", CERTIFICATE, "96.5", 9),
-        _build_candidate("so-giao-duc", CERTIFICATE, "96.0", 9),
-        _build_candidate("so-van-hoa", CERTIFICATE, "95.5", 3),
+        _build_candidate("so-y-te", FLAG, score="97.0", yes_vote_count=10),
+        _build_candidate("ban-dan-toc", CERTIFICATE, score="96.5", yes_vote_count=9),
+        _build_candidate("so-giao-duc", CERTIFICATE, score="96.0", yes_vote_count=9),
+        _build_candidate("so-van-hoa", CERTIFICATE, score="95.5", yes_vote_count=3),
     ),
 )
 
@@ -120,7 +122,7 @@ def _play_sittings_and_drafts(player: StoryPlayer, province: ProvinceFile) -> No
     council_story.sign_decision(player, decision_id, chairman_script)
 
     voting_sitting_id = council_story.convene_sitting(player, f"{YEAR}.b", [industry_case_id])
-    council_story.record_presence_and_open_vote(player, voting_sitting_id, member_ids[:12], FOR_WEEKS)
+    council_story.record_presence_and_open_vote(player, voting_sitting_id, member_ids[:12], LONG_VOTING_TIME)
 
     now = datetime.now(HANOI)
     time_until_tonight = max(now.replace(hour=23, minute=0) - now, council_story.SITTING_LEAD_TIME)

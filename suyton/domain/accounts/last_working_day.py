@@ -22,7 +22,7 @@ class PlannedLeaving:
     """The audit entries of the account, oldest first."""
     successors: tuple[Successor, ...]
     """The successors named with the last day who have yet to take over."""
-    filled: frozenset[Office] = frozenset()
+    filled_roles: frozenset[Office] = frozenset()
     """Single-holder roles that have since been given to somebody else."""
 
     def restore_role_end_dates(self, person: Person) -> Person:
@@ -30,10 +30,10 @@ class PlannedLeaving:
         return replace(person, offices=tuple(map(self._restore_role_end_date, person.offices)))
 
     def _restore_role_end_date(self, appointment: Appointment) -> Appointment:
-        office = Office(appointment.role, appointment.scope_id)
-        if appointment.in_place_of or appointment.valid_to != self.closes_at or office in self.filled:
+        role_at_scope = Office(appointment.role, appointment.scope_id)
+        if appointment.in_place_of or appointment.valid_to != self.closes_at or role_at_scope in self.filled_roles:
             return appointment
-        entries = (entry for entry in self.entries if entry.facts.get("office") == str(office))
+        entries = (entry for entry in self.entries if entry.facts.get("office") == str(role_at_scope))
         return replace(appointment, valid_to=_find_original_role_end(entries, self.closes_at))
 
     def list_successor_requests(
@@ -45,9 +45,9 @@ class PlannedLeaving:
             yield successor.account_id, Relieve(request.actor, successor.office, request.reason, last_day)
 
         if isinstance(request, DismissPerson):
-            reassigned_offices = {successor.office for successor in request.successors}
+            reassigned_roles = {successor.office for successor in request.successors}
             unchanged_successors = (
-                successor for successor in self.successors if successor.office not in reassigned_offices
+                successor for successor in self.successors if successor.office not in reassigned_roles
             )
             full_request = replace(request, successors=(*unchanged_successors, *request.successors))
             yield from full_request.list_follow_up_requests(person, at)

@@ -42,16 +42,16 @@ class OnPerson(Request[Person]):
 
     procedure = PROCEDURE
     prefers_own_role = True
-    by_oneself: ClassVar[bool] = False
+    is_allowed_on_own_account: ClassVar[bool] = False
     """Whether users may also do this to their own account."""
 
     def get_role_scopes(self, case: Person) -> Scopes:
-        is_for_oneself = self.by_oneself and self.actor.account_id == case.id
+        is_for_oneself = self.is_allowed_on_own_account and self.actor.account_id == case.id
         own_scopes = {appointment.role: appointment.scope_id for appointment in case.offices if is_for_oneself}
         return {**own_scopes, Role.ADMINISTRATOR: case.province_id}
 
     def list_follow_up_requests(self, case: Person, at: datetime) -> Iterator[tuple[str, "OnPerson"]]:
-        """Yield the follow-up acts on other accounts, which are recorded together with this one."""
+        """Yield each follow-up act with the id of its account. They are recorded together with this act."""
         return iter(())
 
     def invalidates_password(self, before: Person, after: Person) -> bool:
@@ -62,7 +62,7 @@ class OnPerson(Request[Person]):
         live_appointments = [appointment for appointment in case.offices if appointment.is_live(at)]
         live_appointments.sort(key=lambda appointment: appointment.is_own)
         permission = super().require_permission(replace(case, offices=tuple(live_appointments)), at)
-        if self.actor.account_id == case.id and not self.by_oneself:
+        if self.actor.account_id == case.id and not self.is_allowed_on_own_account:
             raise errors.OwnAccount()
         return permission
 
@@ -138,10 +138,12 @@ class Appoint(OnPerson):
 
     def is_already_held_by(self, case: Person, at: datetime) -> bool:
         """Return whether the person holds the office in their own right when it is to begin."""
-        office = parse_role_and_scope(self.office)
+        role_at_scope = parse_role_and_scope(self.office)
         begins_at = max(start_of_day(self.begins_on), at)
         return any(
-            office.matches_appointment(appointment) and appointment.is_live(begins_at) and not appointment.in_place_of
+            role_at_scope.matches_appointment(appointment)
+            and appointment.is_live(begins_at)
+            and not appointment.in_place_of
             for appointment in case.offices
         )
 
@@ -160,11 +162,13 @@ class Relieve(OnPerson):
     refusals = [errors.OwnAccount, errors.RoleNotHeld]
 
     def apply_change(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
-        office = parse_role_and_scope(self.office)
-        if not any(office.matches_appointment(appointment) for appointment in case.list_unexpired_appointments(act.at)):
+        role_at_scope = parse_role_and_scope(self.office)
+        if not any(
+            role_at_scope.matches_appointment(appointment) for appointment in case.list_unexpired_appointments(act.at)
+        ):
             raise errors.RoleNotHeld(name=case.name)
-        ends_at, end_facts = _compute_end_time_and_facts(self.last_day, act.at)
-        return Change(_end_roles_and_stand_ins(case, ends_at, office), {"office": self.office, **end_facts})
+        ends_at, end_details = _compute_end_time_and_details(self.last_day, act.at)
+        return Change(_end_roles_and_stand_ins(case, ends_at, role_at_scope), {"office": self.office, **end_details})
 
 
 class EnterAbsence(OnPerson):
@@ -177,7 +181,7 @@ class EnterAbsence(OnPerson):
     begins_on: date
     ends_on: date
     reason: Reason
-    by_oneself = True
+    is_allowed_on_own_account = True
     endpoint = Endpoint("/absences", "Name a substitute for an absent person")
     example = {"substitute": "van-thu", "begins_on": "2026-12-28", "ends_on": "2026-12-30",
                "reason": "Nghỉ phép"}  # fmt: skip
@@ -195,7 +199,8 @@ class EnterAbsence(OnPerson):
         return max(start_of_day(self.begins_on), at), start_of_day(self.ends_on + _DAY)
 
     def apply_change(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
-        if self.substitute == act.actor.account_id != case.id:
+        names_oneself_as_substitute = self.substitute == act.actor.account_id != case.id
+        if names_oneself_as_substitute:
             raise errors.OwnSubstitute()
         if self.ends_on < self.begins_on:
             raise errors.PeriodReversed(first=self.begins_on.isoformat(), last=self.ends_on.isoformat())
@@ -207,12 +212,12 @@ class EnterAbsence(OnPerson):
             raise errors.NothingToPassOn(name=case.name)
 
         earlier_stand_ins = _trim_overlapping_absences(case.stand_ins, begins_at, ends_at, act.at)
-        facts = {
+        details = {
             "substitute": self.substitute,
             "begins_on": self.begins_on.isoformat(),
             "ends_on": self.ends_on.isoformat(),
         }
-        return Change(replace(case, stand_ins=(*earlier_stand_ins, *new_stand_ins)), facts)
+        return Change(replace(case, stand_ins=(*earlier_stand_ins, *new_stand_ins)), details)
 
     def _pass_on_roles(self, case: Person, begins_at: datetime, ends_at: datetime) -> Iterator[Substitute]:
         """Give the substitute each role that may be passed on, for as long as the person holds it in this period."""
@@ -230,7 +235,7 @@ class EndAbsence(OnPerson):
     """End the current absence and its stand-in's authority or, if none has begun, cancel the future ones."""
 
     remark: Remark = ""
-    by_oneself = True
+    is_allowed_on_own_account = True
     endpoint = Endpoint("/absences/end", "End an absence now")
     example = {"remark": "Trở lại sớm"}
 
@@ -261,8 +266,8 @@ class RenamePerson(OnPerson):
     refusals = [errors.OwnAccount, errors.NameHasLineBreak]
 
     def apply_change(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
-        facts = {"former_name": case.name, "new_name": self.name}
-        return Change(replace(case, name=self.name), facts)
+        details = {"former_name": case.name, "new_name": self.name}
+        return Change(replace(case, name=self.name), details)
 
 
 class DismissPerson(OnPerson):
@@ -282,15 +287,15 @@ class DismissPerson(OnPerson):
     refusals = [errors.OwnAccount, errors.RoleNotHeld, errors.RoleAlreadyHeld, errors.AccountIsSubstitute]
 
     def apply_change(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
-        held_offices = {
+        held_roles_at_scopes = {
             str(Office(appointment.role, appointment.scope_id))
             for appointment in case.list_unexpired_appointments(act.at)
         }
-        if any(successor.office not in held_offices for successor in self.successors):
+        if any(successor.office not in held_roles_at_scopes for successor in self.successors):
             raise errors.RoleNotHeld(name=case.name)
-        ends_at, end_facts = _compute_end_time_and_facts(self.last_day, act.at)
+        ends_at, end_details = _compute_end_time_and_details(self.last_day, act.at)
         after = replace(_end_roles_and_stand_ins(case, ends_at), closes_at=ends_at if ends_at > act.at else None)
-        return Change(after, end_facts)
+        return Change(after, end_details)
 
     def list_follow_up_requests(self, case: Person, at: datetime) -> Iterator[tuple[str, OnPerson]]:
         for successor in self.successors:
@@ -349,65 +354,68 @@ def is_absence_in_audit_log(stand_in: Substitute, entries: Iterable[Entry]) -> b
 
 
 def _add_appointment(
-    case: Person, role_and_scope: str, first_day: date, last_day: date | None, at: datetime
+    case: Person, role_text: str, first_day: date, last_day: date | None, at: datetime
 ) -> Change[Person]:
+    """Give the person the role in ``role_text``, such as ``records_clerk/bac-kan``; without a last day, indefinitely."""
     if last_day is not None and last_day < first_day:
         raise errors.PeriodReversed(first=first_day.isoformat(), last=last_day.isoformat())
 
-    # Never backdate an office: that would contradict the audit log.
-    office = parse_role_and_scope(role_and_scope)
+    # Never backdate an appointment: that would contradict the audit log.
+    role_at_scope = parse_role_and_scope(role_text)
     begins_at = max(start_of_day(first_day), at)
     ends_at = None if last_day is None else start_of_day(last_day + _DAY)
     if ends_at is not None:
         check_deadline_in_future(ends_at, begins_at)
 
     if any(
-        office.matches_appointment(appointment) and overlaps_period(appointment, begins_at, ends_at)
+        role_at_scope.matches_appointment(appointment) and overlaps_period(appointment, begins_at, ends_at)
         for appointment in case.offices
     ):
         raise errors.RoleAlreadyHeld(name=case.name)
-    if office.role is Role.ADMINISTRATOR and case.list_stand_in_duties(at):
+    if role_at_scope.role is Role.ADMINISTRATOR and case.list_stand_in_duties(at):
         raise errors.AccountIsSubstitute(name=case.name)
 
-    new_appointment = Appointment(office.role, office.scope_id, begins_at, ends_at)
-    facts = {"office": role_and_scope, "begins_on": first_day.isoformat()}
+    new_appointment = Appointment(role_at_scope.role, role_at_scope.scope_id, begins_at, ends_at)
+    details = {"office": role_text, "begins_on": first_day.isoformat()}
     if last_day is not None:
-        facts["ends_on"] = last_day.isoformat()
-    return Change(replace(case, offices=(*case.offices, new_appointment)), facts)
+        details["ends_on"] = last_day.isoformat()
+    return Change(replace(case, offices=(*case.offices, new_appointment)), details)
 
 
 def _relieve_previous_holder(request: AdmitPerson | Appoint, case: Person) -> Iterator[tuple[str, OnPerson]]:
     """Yield the act that ends the previous holder's office the day before the new one begins."""
     if request.replaces:
-        eve = request.begins_on - _DAY
-        yield request.replaces, Relieve(request.actor, request.office, f"→ {case.name}", eve)
+        day_before = request.begins_on - _DAY
+        yield request.replaces, Relieve(request.actor, request.office, f"→ {case.name}", day_before)
 
 
-def _compute_end_time_and_facts(last_day: date | None, at: datetime) -> tuple[datetime, dict[str, str]]:
-    """Return the end time for a last day (not before ``at``), and the audit facts for it."""
-    ends = at if last_day is None else max(start_of_day(last_day + _DAY), at)
-    return ends, {"ends_on": last_day.isoformat()} if last_day and ends > at else {}
+def _compute_end_time_and_details(last_day: date | None, at: datetime) -> tuple[datetime, dict[str, str]]:
+    """Return the end time for a last day (not before ``at``), and the audit entry's details for it."""
+    ends_at = at if last_day is None else max(start_of_day(last_day + _DAY), at)
+    return ends_at, {"ends_on": last_day.isoformat()} if last_day and ends_at > at else {}
 
 
-def _end_roles_and_stand_ins(case: Person, at: datetime, office: Office | None = None) -> Person:
-    """End ``office`` (or all) and its substitutes at ``at``; remove appointments that have not begun by then."""
+def _end_roles_and_stand_ins(case: Person, at: datetime, role_at_scope: Office | None = None) -> Person:
+    """End one role (or all, for None) and its substitutes at ``at``; remove appointments that have not begun by then."""
     remaining_appointments = (
         _end_appointment_at(appointment, at)
-        if office is None or office.matches_appointment(appointment)
+        if role_at_scope is None or role_at_scope.matches_appointment(appointment)
         else appointment
         for appointment in case.offices
     )
     return replace(
-        case, offices=tuple(filter(None, remaining_appointments)), stand_ins=_end_stand_ins(case.stand_ins, at, office)
+        case,
+        offices=tuple(filter(None, remaining_appointments)),
+        stand_ins=_end_stand_ins(case.stand_ins, at, role_at_scope),
     )
 
 
 def _end_stand_ins(
-    stand_ins: Iterable[Substitute], at: datetime, office: Office | None = None
+    stand_ins: Iterable[Substitute], at: datetime, role_at_scope: Office | None = None
 ) -> tuple[Substitute, ...]:
     remaining_stand_ins = []
     for stand_in in stand_ins:
-        is_affected = office is None or office.matches_appointment(stand_in.held)
+        is_affected = role_at_scope is None or role_at_scope.matches_appointment(stand_in.held)
         appointment = _end_appointment_at(stand_in.held, at) if is_affected else stand_in.held
         if appointment:
             remaining_stand_ins.append(replace(stand_in, held=appointment))

@@ -31,17 +31,19 @@ class Office:
 
 def list_assignable_offices(province: Province, unit_ids: Collection[str]) -> list[Office]:
     """List the offices of the province, its standing body, its council and each unit, and then the operators'."""
-    body_ids = dict.fromkeys((province.standing_body_id, *unit_ids))  # the standing body may be a unit too
+    standing_body_and_unit_ids = dict.fromkeys(
+        (province.standing_body_id, *unit_ids)
+    )  # the standing body may be a unit too
     scopes = [
         (ScopeKind.PROVINCE, province.id),
         (ScopeKind.STANDING_BODY, province.standing_body_id),
         (ScopeKind.COUNCIL, province.council_id),
         *((ScopeKind.UNIT, unit_id) for unit_id in unit_ids),
-        *((ScopeKind.STANDING_BODY_OR_UNIT, body_id) for body_id in body_ids),
+        *((ScopeKind.STANDING_BODY_OR_UNIT, body_id) for body_id in standing_body_and_unit_ids),
     ]
     offices = []
     for kind, scope_id in scopes:
-        offices += [Office(role, scope_id) for role, row in ROLE_PROPERTIES.items() if row.scope is kind]
+        offices += [Office(role, scope_id) for role, properties in ROLE_PROPERTIES.items() if properties.scope is kind]
     return sorted(offices, key=lambda office: office.role in OPERATOR_ROLES)
 
 
@@ -51,6 +53,7 @@ class Substitute:
 
     account_id: str
     held: Appointment
+    """The appointment that the substitute holds in the absent person's place."""
 
 
 @dataclass(frozen=True)
@@ -58,6 +61,7 @@ class Successor:
     """The person who takes over an office from somebody who leaves."""
 
     office: str
+    """The role and its scope, such as ``records_clerk/bac-kan``."""
     account_id: str
 
 
@@ -73,6 +77,7 @@ class Person:
     stage: PersonStage
     stage_since: datetime
     offices: tuple[Appointment, ...] = ()
+    """The appointments: every role that the person holds, held or will hold, with its scope and period."""
     stand_ins: tuple[Substitute, ...] = ()
     """The substitutes of all recorded absences."""
     has_password: bool = False
@@ -92,18 +97,18 @@ class Person:
         """List the roles that this person holds, or will hold, in the place of somebody absent."""
         return tuple(appointment for appointment in self.list_unexpired_appointments(at) if appointment.in_place_of)
 
-    def may_stand_in_for(self, absent: "Person", at: datetime) -> bool:
-        """Return whether this person may substitute for ``absent``. Auditors and administrators may not."""
+    def may_stand_in_for(self, absent_person: "Person", at: datetime) -> bool:
+        """Return whether this person may substitute for the absent one. Auditors and administrators may not."""
         return (
-            (self.id != absent.id and self.province_id == absent.province_id)
+            (self.id != absent_person.id and self.province_id == absent_person.province_id)
             and self.stage is PersonStage.AT_WORK
             and not any(appointment.role in OPERATOR_ROLES for appointment in self.list_unexpired_appointments(at))
         )
 
-    def is_absent_during(self, begins: datetime, ends: datetime) -> bool:
+    def is_absent_during(self, begins_at: datetime, ends_at: datetime) -> bool:
         """Return whether the person is absent, or has left, at any time in this period."""
-        has_left = self.closes_at is not None and self.closes_at < ends
-        return has_left or any(overlaps_period(stand_in.held, begins, ends) for stand_in in self.stand_ins)
+        has_left = self.closes_at is not None and self.closes_at < ends_at
+        return has_left or any(overlaps_period(stand_in.held, begins_at, ends_at) for stand_in in self.stand_ins)
 
     def list_unexpired_substitutes(self, at: datetime) -> tuple[Substitute, ...]:
         return tuple(stand_in for stand_in in self.stand_ins if not has_appointment_ended(stand_in.held, at))
@@ -125,7 +130,7 @@ def has_appointment_ended(appointment: Appointment, at: datetime) -> bool:
     return appointment.valid_to is not None and appointment.valid_to <= at
 
 
-def overlaps_period(appointment: Appointment, begins: datetime, ends: datetime | None) -> bool:
-    return (ends is None or appointment.valid_from < ends) and (
-        appointment.valid_to is None or begins < appointment.valid_to
+def overlaps_period(appointment: Appointment, begins_at: datetime, ends_at: datetime | None) -> bool:
+    return (ends_at is None or appointment.valid_from < ends_at) and (
+        appointment.valid_to is None or begins_at < appointment.valid_to
     )

@@ -31,11 +31,11 @@ Appointments = Mapping[str, Collection[Appointment]]
 
 def verify_two_person_rules(entries: Iterable[Entry]) -> Iterator[Violation]:
     """Check that nobody did both steps of a two-person rule through a substitute. Entries must be in log order."""
-    last_authors: dict[tuple[str, str], Author] = {}
+    last_authors_by_chain_and_tag: dict[tuple[str, str], Author] = {}
     for entry in entries:
         author = entry.author
-        last_authors[entry.chain, entry.tag] = author
-        first_author = last_authors.get((entry.chain, FIRST_STEPS.get(entry.tag, "")))
+        last_authors_by_chain_and_tag[entry.chain, entry.tag] = author
+        first_author = last_authors_by_chain_and_tag.get((entry.chain, FIRST_STEPS.get(entry.tag, "")))
         if not first_author or first_author.account_id == author.account_id or first_author.is_independent_of(author):
             continue
 
@@ -95,15 +95,15 @@ class ParentAct:
 class UnitTimeline:
     """Replays the changes of parents and the mergers, to give the units as they were known at an audit entry."""
 
-    def __init__(self, today: UnitHistories, changes: Collection[UnitChange]) -> None:
+    def __init__(self, current_units: UnitHistories, changes: Collection[UnitChange]) -> None:
         """Rewind today's units to before the changes, so that the changes can be replayed in log order."""
-        self._current_units = today
+        self._current_units = current_units
         self._pending_changes = sorted(changes, key=lambda change: change.id, reverse=True)
         self._last_parent_change = {
             change.unit_id: change.id for change in reversed(self._pending_changes) if change.tag == PARENT_SET
         }
 
-        self._units = dict(today.by_id)
+        self._units = dict(current_units.by_id)
         for change in changes:
             unit = self._units[change.unit_id]
             self._units[change.unit_id] = (
@@ -139,16 +139,18 @@ class UnitTimeline:
 
 
 def verify_no_role_gained(
-    units: UnitHistories, changes: Collection[UnitChange], appointments: Appointments
+    units: UnitHistories, changes: Collection[UnitChange], appointments_by_account_id: Appointments
 ) -> Iterator[Violation]:
     """Check that no account gained a role by setting a unit's parent or recording its merger."""
     timeline = UnitTimeline(units, changes)
     for change in sorted(changes, key=lambda change: change.id):
         units_before = timeline.advance_to(change.id)
         live_appointments = tuple(
-            appointment for appointment in appointments.get(change.account_id, ()) if appointment.is_live(change.at)
+            appointment
+            for appointment in appointments_by_account_id.get(change.account_id, ())
+            if appointment.is_live(change.at)
         )
-        actor = Actor(change.account_id, "", live_appointments)
+        actor = Actor(change.account_id, name="", appointments=live_appointments)
         if does_change_grant_role(actor, units_before, timeline.build_changed_unit(change), change.at):
             act_text = {MERGED: "recording its merger", PARENT_SET: "setting its parent"}.get(
                 change.tag, "undoing a merger"
@@ -161,12 +163,15 @@ def verify_no_role_gained(
 
 
 def list_parent_acts(
-    units: UnitHistories, changes: Collection[UnitChange], appointments: Appointments, acts: Iterable[OfficerAct]
+    units: UnitHistories,
+    changes: Collection[UnitChange],
+    appointments_by_account_id: Appointments,
+    acts: Iterable[OfficerAct],
 ) -> Iterator[ParentAct]:
     """Yield the acts that a parent unit's officer did for a unit under it. ``acts`` must be in log order."""
     timeline = UnitTimeline(units, changes)
     for act in acts:
-        actor = Actor(act.account_id, "", tuple(appointments.get(act.account_id, ())))
+        actor = Actor(act.account_id, name="", appointments=tuple(appointments_by_account_id.get(act.account_id, ())))
         own_unit_ids = actor.scopes(Role.UNIT_OFFICER, act.at)
         if own_unit_ids and act.unit_id not in own_unit_ids:  # the national portal acts without an appointment
             derived_appointments = derive_unit_roles(actor.appointments, timeline.advance_to(act.id))
@@ -175,11 +180,11 @@ def list_parent_acts(
                 yield ParentAct(act, author)
 
 
-def verify_parent_act_authorised(found: ParentAct, round_unit_ids: Collection[str]) -> Iterator[Violation]:
+def verify_parent_act_authorised(parent_act: ParentAct, round_unit_ids: Collection[str]) -> Iterator[Violation]:
     """Check that the author's unit was above the unit it acted for at the time, and was not in the same round."""
-    act = found.act
-    author = found.author
-    act_text = f"the account {act.account_id} of {found.parent_id} acted for {act.unit_id} by entry {act.sequence}"
+    act = parent_act.act
+    author = parent_act.author
+    act_text = f"the account {act.account_id} of {parent_act.parent_id} acted for {act.unit_id} by entry {act.sequence}"
     if not author.holds(Role.UNIT_OFFICER, act.unit_id, act.at):
         detail = f"{act_text}, when that unit was no longer under it"
         yield Violation(Invariant.VISIBILITY, act.chain, detail, remedies.REVIEW_PARENT_ACT)

@@ -49,23 +49,25 @@ class LoggedAct:
         return to_local_date(self.at)
 
 
-def verify_drafter_is_not_signer(decision: Decision, log: Sequence[LoggedAct]) -> Iterator[Violation]:
+def verify_drafter_is_not_signer(decision: Decision, logged_acts: Sequence[LoggedAct]) -> Iterator[Violation]:
     """Check that the drafter neither signed the decision nor made its current paper entry."""
-    if decision.signer_id == log[0].account_id:
+    drafter_id = logged_acts[0].account_id
+    if decision.signer_id == drafter_id:
         detail = f"the account {decision.signer_id} both drafted and signed it"
         yield Violation(Invariant.TWO_ACCOUNTS, decision.chain, detail, remedies.REVIEW)
-    issuers = [act.account_id for act in log if act.tag == ISSUED_ON_PAPER]
-    if decision.is_on_paper and issuers and issuers[-1] == log[0].account_id:
-        detail = f"the account {issuers[-1]} both drafted it and issued it on paper"
+    issuer_ids = [act.account_id for act in logged_acts if act.tag == ISSUED_ON_PAPER]
+    if decision.is_on_paper and issuer_ids and issuer_ids[-1] == drafter_id:
+        detail = f"the account {issuer_ids[-1]} both drafted it and issued it on paper"
         yield Violation(Invariant.TWO_ACCOUNTS, decision.chain, detail, remedies.REVIEW)
 
 
-def verify_cleared_before_signing(decision: Decision, log: Sequence[LoggedAct]) -> Iterator[Violation]:
+def verify_cleared_before_signing(decision: Decision, logged_acts: Sequence[LoggedAct]) -> Iterator[Violation]:
     """Check that every step was done by another account, after the last rewording and before the signature."""
-    author_ids = {log[0].account_id}
+    drafter_id = logged_acts[0].account_id
+    author_ids = {drafter_id}
     reviewer_ids: set[str] = set()
     reviewer_ids_at_signing: set[str] = set()
-    for act in log:
+    for act in logged_acts:
         if act.tag == MERIT_WORDED:
             author_ids.add(act.account_id)
             reviewer_ids = set()
@@ -81,13 +83,13 @@ def verify_cleared_before_signing(decision: Decision, log: Sequence[LoggedAct]) 
 
 
 def verify_decision_date(
-    decision: Decision, log: Sequence[LoggedAct], earliest_day: date, changed_grant: Decision | None
+    decision: Decision, logged_acts: Sequence[LoggedAct], earliest_day: date, changed_grant: Decision | None
 ) -> Iterator[Violation]:
     """Check that a decision is dated between ``earliest_day`` and its last act, and not before the grant it changes."""
     day = get_decision_date(decision)
     if day < earliest_day:
         detail = f"it is dated {day}, but cannot have been signed before {earliest_day}"
-    elif day > (last_act_day := max(act.day for act in log)):
+    elif day > (last_act_day := max(act.day for act in logged_acts)):
         detail = f"it is dated {day}, but was entered on {last_act_day}"
     elif changed_grant is not None and day < get_decision_date(changed_grant):
         detail = f"it is dated {day}, but changes {changed_grant.number} of {get_decision_date(changed_grant)}"
@@ -97,7 +99,7 @@ def verify_decision_date(
 
 
 def verify_paper_matches_print(
-    decision: Decision, log: Sequence[LoggedAct], printed: PrintContent | None
+    decision: Decision, logged_acts: Sequence[LoggedAct], print_content: PrintContent | None
 ) -> Iterator[Violation]:
     """Compare a decision signed on paper with the print that was signed.
 
@@ -106,10 +108,11 @@ def verify_paper_matches_print(
     if not decision.is_on_paper:
         return
 
-    if printed is None:
+    if print_content is None:
         day = get_decision_date(decision)
-        late_change_days = [act.day for act in log if act.tag in DRAFT_CHANGE_TAGS and act.day > day]
-        has_changed = late_change_days and log[0].day <= day
+        late_change_days = [act.day for act in logged_acts if act.tag in DRAFT_CHANGE_TAGS and act.day > day]
+        drafted_on = logged_acts[0].day
+        has_changed = late_change_days and drafted_on <= day
         detail = f"it was signed on {day}, and its draft changed on {late_change_days[0]}" if has_changed else ""
     else:
         # Another may sign in the named signer's place, and prizes follow a corrected day.
@@ -117,7 +120,7 @@ def verify_paper_matches_print(
         was_number_or_date_corrected = bool(decision.numbers_before)
         if was_number_or_date_corrected:
             ignored_parts.add(ChangedPart.PRIZE)
-        changes = list_changes_since_print(printed, extract_print_content(decision))
+        changes = list_changes_since_print(print_content, extract_print_content(decision))
         changed_parts = {change.what for change in changes} - ignored_parts
         parts_text = ", ".join(sorted(changed_parts))
         detail = f"it differs from print {decision.print_version}: {parts_text}" if changed_parts else ""
@@ -141,7 +144,7 @@ def verify_no_task_to_sign_obsolete(change: Decision, tasks: Collection[Task]) -
 
 
 def verify_prize_base_wage(
-    decision: Decision, wage_tables: Collection[Sequence[BaseWage]], changes: Collection[Decision]
+    decision: Decision, wage_tables: Collection[Sequence[BaseWage]], later_decisions: Collection[Decision]
 ) -> Iterator[Violation]:
     """Check that the prizes were calculated from a base wage of the decision's day.
 
@@ -152,33 +155,34 @@ def verify_prize_base_wage(
     if decision.wage_vnd and wages_vnd and decision.wage_vnd not in wages_vnd:
         detail = f"its prizes follow a base wage of {decision.wage_vnd}, which is not that of {day}"
         # Where a sealed file or a cancellation states the wrong sum, only people can change it.
-        is_stated = not decision.is_on_paper or bool(_map_cancellations_by_nomination(changes))
+        is_stated = not decision.is_on_paper or bool(_map_cancellations_by_nomination(later_decisions))
         remedy = remedies.REVIEW if is_stated else remedies.REPAIR_DATA
         yield Violation(Invariant.MONEY_FOLLOWS_DATE, decision.chain, detail, remedy)
 
 
 def verify_prize_deductions(
-    decision: Decision, title_decisions: Collection[Decision], nominees: Mapping[str, Hashable]
+    decision: Decision, title_decisions: Collection[Decision], person_years_by_nomination_id: Mapping[str, Hashable]
 ) -> Iterator[Violation]:
     """Check that no prize's deduction exceeds what the nominee's other titles of that year paid on that day.
 
-    An earlier grant of the same nomination does not count, since it was cancelled. ``nominees`` maps each
-    nomination id to its person and year.
+    An earlier grant of the same nomination does not count, since it was cancelled.
     """
-    titles_by_nominee: defaultdict[Hashable, list[Recipient]] = defaultdict(list)
+    titles_by_person_year: defaultdict[Hashable, list[Recipient]] = defaultdict(list)
     for title_decision in title_decisions:
         if get_decision_date(title_decision) != get_decision_date(decision):
             continue
         for recipient in title_decision.current_recipients:
-            if nominee := nominees.get(recipient.nomination_id):
-                titles_by_nominee[nominee].append(recipient)
+            if person_year := person_years_by_nomination_id.get(recipient.nomination_id):
+                titles_by_person_year[person_year].append(recipient)
 
     for recipient in decision.current_recipients:
-        nominee = nominees.get(recipient.nomination_id)
-        if not nominee:
+        person_year = person_years_by_nomination_id.get(recipient.nomination_id)
+        if not person_year:
             continue
         other_prizes_vnd = sum(
-            title.prize_vnd for title in titles_by_nominee[nominee] if title.nomination_id != recipient.nomination_id
+            title.prize_vnd
+            for title in titles_by_person_year[person_year]
+            if title.nomination_id != recipient.nomination_id
         )
         if recipient.paid_before_vnd > other_prizes_vnd:
             detail = (
@@ -189,7 +193,7 @@ def verify_prize_deductions(
 
 
 def verify_cases_match_decision(
-    decision: Decision, changes: Collection[Decision], cases: Collection[Nomination]
+    decision: Decision, later_decisions: Collection[Decision], cases: Collection[Nomination]
 ) -> Iterator[Violation]:
     """Check that no case is awarded by an unissued decision, and that an issued grant's cases agree with the grant."""
     if decision.stage is not DecisionStage.ISSUED:
@@ -198,12 +202,13 @@ def verify_cases_match_decision(
                 detail = f"it is {case.stage}, but {decision.chain} is {decision.stage}"
                 yield _build_mismatch_violation(case, detail, remedies.RESEND, decision.chain)
     elif decision.kind is DecisionKind.GRANT:
-        cancellations = _map_cancellations_by_nomination(changes)
+        cancellations_by_nomination_id = _map_cancellations_by_nomination(later_decisions)
         recipients_by_case_id = {
-            recipient.nomination_id: recipient for recipient in apply_later_decisions(decision, changes).recipients
+            recipient.nomination_id: recipient
+            for recipient in apply_later_decisions(decision, later_decisions).recipients
         }
         for case in cases:
-            if cancellation := cancellations.get(case.id):
+            if cancellation := cancellations_by_nomination_id.get(case.id):
                 yield from _verify_cancelled_case(case, decision, cancellation)
             else:
                 yield from _verify_awarded_case(case, decision, recipients_by_case_id[case.id])
@@ -228,13 +233,13 @@ def list_number_repair_acts(case: Nomination, decisions: Collection[Decision]) -
         yield from (act for case_id, act in list_acts_on_renumbering(decision) if case_id == case.id)
 
 
-def _map_cancellations_by_nomination(changes: Iterable[Decision]) -> dict[str, Decision]:
-    cancellations = {}
-    for change in changes:
-        if change.kind is DecisionKind.CANCEL and change.stage is DecisionStage.ISSUED:
-            for recipient in change.current_recipients:
-                cancellations[recipient.nomination_id] = change
-    return cancellations
+def _map_cancellations_by_nomination(decisions: Iterable[Decision]) -> dict[str, Decision]:
+    cancellations_by_nomination_id = {}
+    for decision in decisions:
+        if decision.kind is DecisionKind.CANCEL and decision.stage is DecisionStage.ISSUED:
+            for recipient in decision.current_recipients:
+                cancellations_by_nomination_id[recipient.nomination_id] = decision
+    return cancellations_by_nomination_id
 
 
 def _verify_awarded_case(case: Nomination, grant: Decision, recipient: Recipient) -> Iterator[Violation]:
@@ -313,5 +318,7 @@ def _choose_paper_fix_or_review(decision: Decision) -> str:
     return remedies.CORRECT_ENTRY if decision.is_on_paper else remedies.REVIEW
 
 
-def _build_mismatch_violation(case: Nomination, detail: str, remedy: str, sender: str = "") -> Violation:
-    return Violation(invariant=Invariant.ONE_SOURCE, subject=case.chain, detail=detail, repair=remedy, sender=sender)
+def _build_mismatch_violation(case: Nomination, detail: str, remedy: str, sender_chain: str = "") -> Violation:
+    return Violation(
+        invariant=Invariant.ONE_SOURCE, subject=case.chain, detail=detail, repair=remedy, sender=sender_chain
+    )

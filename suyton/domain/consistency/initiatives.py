@@ -14,14 +14,17 @@ from suyton.domain.rules.rulebook import Rulebook
 
 
 def verify_initiatives_suffice(
-    record: SubjectRecord, passed: Iterable[tuple[Nomination, str, Rulebook]]
+    record: SubjectRecord, passed_cases: Iterable[tuple[Nomination, str, Rulebook]]
 ) -> Iterator[Violation]:
-    """Allocate a person's initiatives, in order, to their cases that passed appraisal; report each with too few."""
-    for case, ground_id, rulebook in passed:
-        facts = ClaimFacts(record, build_eligibility_check_input(case, None, case.stage_since), rulebook)
-        free_initiative_ids = choose_initiatives(facts, ground_id)
-        facts.spent = frozenset()  # choose again, as if no other award had used any
-        needed_initiative_ids = choose_initiatives(facts, ground_id)
+    """Allocate a person's initiatives, in order, to their cases that passed appraisal; report each with too few.
+
+    Each case comes with the id of the ground on which it passed, and with its rules.
+    """
+    for case, ground_id, rulebook in passed_cases:
+        claim_facts = ClaimFacts(record, build_eligibility_check_input(case, None, case.stage_since), rulebook)
+        free_initiative_ids = choose_initiatives(claim_facts, ground_id)
+        claim_facts.used_initiative_ids = frozenset()  # choose again, as if no other award had used any
+        needed_initiative_ids = choose_initiatives(claim_facts, ground_id)
         if len(free_initiative_ids) < len(needed_initiative_ids):
             detail = "it passed on an initiative that counts for another award too"
             yield Violation(Invariant.ONCE_ONLY, case.chain, detail, remedies.REVIEW)

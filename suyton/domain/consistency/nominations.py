@@ -62,10 +62,10 @@ def verify_awaited_case_lists_it(case: Nomination, *, is_listed: bool) -> Iterat
         )
 
 
-def verify_nomination_tasks(case: Nomination, stored: Collection[Task]) -> Iterator[Violation]:
+def verify_nomination_tasks(case: Nomination, stored_tasks: Collection[Task]) -> Iterator[Violation]:
     """Check that the stored tasks match those derived from the case, and that each can be done."""
     tasks = list_open_tasks(case)
-    yield from verify_stored_tasks(case.chain, tasks, stored)
+    yield from verify_stored_tasks(case.chain, tasks, stored_tasks)
 
     if not (case.is_closed or tasks or find_chain_that_must_list(case)):
         detail = f"it is {case.stage} and awaits nobody"
@@ -82,9 +82,11 @@ def report_lost_deadline(case: Nomination) -> Violation:
     return Violation(Invariant.DEADLINE_FOLLOWS_STAGE, case.chain, detail, remedies.REPAIR_DATA)
 
 
-def verify_stored_tasks(chain: str, expected_tasks: Collection[Task], stored: Collection[Task]) -> Iterator[Violation]:
+def verify_stored_tasks(
+    chain: str, expected_tasks: Collection[Task], stored_tasks: Collection[Task]
+) -> Iterator[Violation]:
     expected_keys = set(map(identify_task, expected_tasks))
-    stored_keys = set(map(identify_task, stored))
+    stored_keys = set(map(identify_task, stored_tasks))
     if differing_acts := sorted({act for act, *_ in expected_keys ^ stored_keys}):
         detail = f"its task list is wrong about {', '.join(differing_acts)}"
         yield Violation(Invariant.NO_DEAD_END, chain, detail, remedies.REPAIR_DATA)
@@ -93,8 +95,8 @@ def verify_stored_tasks(chain: str, expected_tasks: Collection[Task], stored: Co
 def _can_task_be_done(case: Nomination, task: Task) -> bool:
     """Return whether the task's act is possible at this stage, for its role or through a round, sitting or decision."""
     return case.destroyed_at is None and any(
-        row.act == task.act and case.stage in row.at and {task.role, Role.PROCESS} & {*row.roles}
-        for row in PROCEDURE.transitions
+        transition.act == task.act and case.stage in transition.at and {task.role, Role.PROCESS} & {*transition.roles}
+        for transition in PROCEDURE.transitions
     )
 
 
@@ -144,15 +146,13 @@ INPUT_HISTORY_TAGS = vote_order.VOTE_ORDER_TAGS | _RECOMMENDATION_TAGS
 """The audit entries that `verify_day_of_receipt` and `verify_council_voted_last` read."""
 
 
-def _choose_remedy(case: Nomination, while_open: str) -> str:
-    return remedies.REVIEW if case.is_closed else while_open
+def _choose_remedy(case: Nomination, remedy_while_open: str) -> str:
+    return remedies.REVIEW if case.is_closed else remedy_while_open
 
 
 def verify_year_follows_achievement(case: Nomination) -> Iterator[Violation]:
-    if year := find_contradicting_year(case):
-        detail = (
-            f"it counts in {case.year}, but its achievement, which lasts until {case.achieved_to}, counts in {year}"
-        )
+    if achievement_year := find_contradicting_year(case):
+        detail = f"it counts in {case.year}, but its achievement, which lasts until {case.achieved_to}, counts in {achievement_year}"
         yield Violation(Invariant.DATES_IN_ORDER, case.chain, detail, _choose_remedy(case, remedies.PROPOSE_AGAIN))
 
 
@@ -184,10 +184,10 @@ def verify_day_of_receipt(case: Nomination, entries: Sequence[Entry]) -> Iterato
     if entry is None or receipt_date.LIMIT_FROM_FACT in entry.facts:
         return
 
-    beginning = receipt_date.read_original_rules_and_arrival(case, entries)
-    period_start_day = to_local_date(receipt_date.get_appraisal_period_start(case, beginning))
-    if extract_own_suffix(case.pack_id) != extract_own_suffix(beginning.pack_id):
-        detail = f"its day of receipt moved it from {beginning.pack_id} to {case.pack_id}, whose own rules may differ"
+    original_rules_and_arrival = receipt_date.read_original_rules_and_arrival(case, entries)
+    period_start_day = to_local_date(receipt_date.get_appraisal_period_start(case, original_rules_and_arrival))
+    if extract_own_suffix(case.pack_id) != extract_own_suffix(original_rules_and_arrival.pack_id):
+        detail = f"its day of receipt moved it from {original_rules_and_arrival.pack_id} to {case.pack_id}, whose own rules may differ"
         yield Violation(Invariant.ONE_SOURCE, case.chain, detail, _choose_remedy(case, remedies.REENTER_RECEIPT))
     elif case.stage is NominationStage.IN_APPRAISAL and period_start_day != to_local_date(case.stage_since):
         detail = f"its deadline is not counted from its receipt on {period_start_day}"
@@ -209,17 +209,20 @@ def verify_council_voted_last(case: Nomination, entries: Sequence[Entry]) -> Ite
         yield Violation(Invariant.DATES_IN_ORDER, case.chain, detail, remedy)
 
 
-def find_scans_used_for_two_answers(answers: Iterable[Entry]) -> Iterator[Violation]:
-    """Report a scan that is attached to the answers of two different agencies, or to two opposite answers.
+def find_scans_used_for_two_answers(answer_entries: Iterable[Entry]) -> Iterator[Violation]:
+    """Report a scan that is attached to the answers of two agencies, or to two opposite answers.
 
-    ``answers`` are audit entries, oldest first.
+    Entries are oldest first.
     """
     uses_by_sha256: defaultdict[str, list[ScanUse]] = defaultdict(list)
-    for entry in answers:
+    for entry in answer_entries:
         for scan in entry.attachments:
-            use = ScanUse.from_entry(entry)
+            scan_use = ScanUse.from_entry(entry)
             earlier_uses = uses_by_sha256[scan.sha256]
-            if any(use.is_of_another_body(other_use) or use.is_opposite_of(other_use) for other_use in earlier_uses):
+            if any(
+                scan_use.is_of_another_body(other_use) or scan_use.is_opposite_of(other_use)
+                for other_use in earlier_uses
+            ):
                 detail = f"the file {scan.sha256[:12]} stands for the answers of two bodies, or for opposite answers"
                 yield Violation(Invariant.ONE_SOURCE, entry.chain, detail, remedies.REVIEW)
-            earlier_uses.append(use)
+            earlier_uses.append(scan_use)

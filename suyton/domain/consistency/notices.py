@@ -23,49 +23,49 @@ _OF_MEETING = {"sitting_convened", "sitting_postponed"}
 _OF_CLOSING = {"ballot_opened", "opinion_asked", "ballot_moved"}
 
 
-def verify_newest_notices(case: Announced, sent: Sequence[Notice], now: datetime) -> Iterator[Violation]:
-    if codes := sorted({correction.code for correction in list_corrections(case, sent, now)}):
+def verify_newest_notices(case: Announced, sent_notices: Sequence[Notice], now: datetime) -> Iterator[Violation]:
+    if codes := sorted({correction.code for correction in list_corrections(case, sent_notices, now)}):
         detail = f"somebody's newest notice is false, for want of {' and '.join(codes)}"
         yield Violation(Invariant.NOTICES_TRUE, case.chain, detail, remedies.REPAIR_DATA)
 
 
-def list_corrections(case: Announced, sent: Sequence[Notice], now: datetime) -> Iterator[Notice]:
-    """Yield a correction for each notice that has become false. ``sent`` are the case's notices, oldest first."""
-    for false_notice, code, facts in _list_false_notices(case, sent, now):
+def list_corrections(case: Announced, sent_notices: Sequence[Notice], now: datetime) -> Iterator[Notice]:
+    """Yield a correction for each notice that has become false. The case's notices must be oldest first."""
+    for false_notice, code, params in _list_false_notices(case, sent_notices, now):
         key = f"{case.chain}:{case.revision}:repair:{false_notice.role}:{false_notice.account_id or false_notice.scope_id}"
-        yield replace(false_notice, key=key, code=code, at=now, facts={**false_notice.facts, **facts, "reason": ""})
+        yield replace(false_notice, key=key, code=code, at=now, facts={**false_notice.facts, **params, "reason": ""})
 
 
 def _list_false_notices(
     case: Announced, notices: Sequence[Notice], now: datetime
 ) -> Iterator[tuple[Notice, str, dict[str, str]]]:
-    """Yield each reader's newest notice that is no longer true, with the code and facts of its correction."""
+    """Yield each reader's newest notice that is no longer true, with the code and parameters of its correction."""
     if isinstance(case, Decision):
         for notice in _list_notices_to_former_signers(case, notices):
             yield notice, "no_longer_to_sign", {}
         return
 
-    facts = build_sitting_notice_facts(case) if isinstance(case, Sitting) else build_round_notice_facts(case)
-    reader_ids = case.invitee_ids if isinstance(case, Sitting) else [line.unit_id for line in case.voters]
+    params = build_sitting_notice_facts(case) if isinstance(case, Sitting) else build_round_notice_facts(case)
+    reader_ids = case.invitee_ids if isinstance(case, Sitting) else [unit_score.unit_id for unit_score in case.voters]
     if case.stage is SittingStage.CONVENED:
         codes = _OF_MEETING
-        time_fact = "meets_at"
+        time_param = "meets_at"
         correction_code = "sitting_postponed"
     elif case.stage is SittingStage.VOTING or case.stage is RoundStage.BALLOTING:
         codes = _OF_CLOSING
-        time_fact = "until"
+        time_param = "until"
         correction_code = "ballot_moved"
         notices = [notice for notice in notices if notice.at >= case.stage_since]
     else:
         return
 
-    true_time = datetime.fromisoformat(facts[time_fact])
+    true_time = datetime.fromisoformat(params[time_param])
     if true_time <= now:
         return
     for notice in _list_newest(notices, codes):
         reader_id = notice.account_id or notice.scope_id
-        if reader_id in reader_ids and datetime.fromisoformat(notice.facts[time_fact]) != true_time:
-            yield notice, correction_code, facts
+        if reader_id in reader_ids and datetime.fromisoformat(notice.facts[time_param]) != true_time:
+            yield notice, correction_code, params
 
 
 def _list_notices_to_former_signers(decision: Decision, notices: Sequence[Notice]) -> Iterator[Notice]:

@@ -43,19 +43,19 @@ def derive_expected_honour(case: Nomination, fact: RecordedFact | None, *, was_c
         honour = replace(honour, decision_number=case.decision_number, decided_on=day)
 
     if case.stage is NominationStage.AWARDED:
-        standing = FactStanding.DECIDED
+        status = FactStanding.DECIDED
     elif case.stage in CANCELLED_STAGES or was_cancelled:
-        standing = FactStanding.ANNULLED
+        status = FactStanding.ANNULLED
     else:
-        standing = FactStanding.STRUCK
-    honour = replace(honour, cancelled=standing is FactStanding.ANNULLED)
-    return replace(fact, standing=standing, content=honour)
+        status = FactStanding.STRUCK
+    honour = replace(honour, cancelled=status is FactStanding.ANNULLED)
+    return replace(fact, standing=status, content=honour)
 
 
 def verify_recorded_honour(case: Nomination, fact: RecordedFact | None, *, was_cancelled: bool) -> Iterator[Violation]:
-    expected = derive_expected_honour(case, fact, was_cancelled=was_cancelled)
-    if expected != fact:
-        detail = f"its honour on the record is {_describe_honour_fact(fact)}, and should be {_describe_honour_fact(expected)}"
+    expected_fact = derive_expected_honour(case, fact, was_cancelled=was_cancelled)
+    if expected_fact != fact:
+        detail = f"its honour on the record is {_describe_honour_fact(fact)}, and should be {_describe_honour_fact(expected_fact)}"
         yield Violation(Invariant.ONE_SOURCE, case.chain, detail, remedies.REPAIR_DATA)
 
 
@@ -130,18 +130,18 @@ def verify_subject_has_expected_name(subject: Subject, expected_name: str) -> It
         yield Violation(Invariant.ONE_SOURCE, subject.chain, detail, remedies.REPAIR_DATA)
 
 
-def verify_nominee_name_on_record(case: Nomination, names: RecordNames) -> Iterator[Violation]:
+def verify_nominee_name_on_record(case: Nomination, record_names: RecordNames) -> Iterator[Violation]:
     """Check that an open or awarded case has the name of the person whose record it uses."""
-    counts = not case.is_closed or case.stage is NominationStage.AWARDED
-    if counts and names.is_complete and not names.includes_similar_name(case.subject_name):
+    is_open_or_awarded = not case.is_closed or case.stage is NominationStage.AWARDED
+    if is_open_or_awarded and record_names.is_complete and not record_names.includes_similar_name(case.subject_name):
         detail = "it names another person than its record does"
         yield Violation(Invariant.ONE_SOURCE, case.chain, detail, remedies.REVIEW)
 
 
 def verify_nominee_kind_on_record(case: Nomination, kind: SubjectKind) -> Iterator[Violation]:
     """Check that an open or awarded case does not use, say, a person's record for a collective."""
-    counts = not case.is_closed or case.stage is NominationStage.AWARDED
-    if counts and not can_subject_be_both_kinds(kind, case.subject_kind):
+    is_open_or_awarded = not case.is_closed or case.stage is NominationStage.AWARDED
+    if is_open_or_awarded and not can_subject_be_both_kinds(kind, case.subject_kind):
         detail = f"its nominee is of the kind {case.subject_kind}, but its record of the kind {kind}"
         yield Violation(Invariant.ONE_SOURCE, case.chain, detail, remedies.REVIEW)
 

@@ -191,7 +191,7 @@ def _build_certificate_step(
         chain=certificate_chain_id(certificate.fingerprint),
         stage_from=stage_before,
         stage_to=permission.transition.to or stage_before,
-        facts={
+        details={
             "holder": after.holder,
             "subject": certificate.subject,
             "issuer": certificate.issuer,

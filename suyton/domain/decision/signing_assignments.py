@@ -299,6 +299,6 @@ def _build_assignment_step(
         chain=assignment_chain_id(after.id),
         stage_from=stage_before,
         stage_to=permission.transition.to or stage_before,
-        facts=details,
+        details=details,
     )
     return Step(after, entry)

@@ -23,13 +23,14 @@ class ListFact(str):
 class DomainError(Exception):
     code: ClassVar[str]
     concerns: tuple[str, ...] = ()
-    """The request fields that the error may be about. A form highlights the one that it has."""
+    """The field names of the request that the error may be about. A form highlights the one that it has."""
     revision: int | None = None
     """The case's revision, if a Temporal workflow raised the error."""
     input_hash = ""
     """The hash of the refused input, if a workflow had accepted its update, whose answer Temporal then repeats."""
 
     def __init__(self, **facts: str | int) -> None:
+        """Keep the parameters of the error's message as ``facts``, and the items of those that are lists as ``lists``."""
         self.facts = {name: str(value) for name, value in facts.items()}
         self.lists = {name: value.items for name, value in facts.items() if isinstance(value, ListFact)}
         super().__init__(self.code, self.facts)

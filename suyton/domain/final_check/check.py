@@ -22,7 +22,7 @@ from suyton.domain.final_check.duplicate_awards import (
     map_reservations,
 )
 from suyton.domain.final_check.namesakes import NamesakeEvidence, judge_namesake
-from suyton.domain.final_check.warnings import build_doubt, list_holds_and_measures, list_related_awards
+from suyton.domain.final_check.warnings import build_warning_finding, list_holds_and_measures, list_related_awards
 from suyton.domain.movement.matching import check_movement_not_escaped
 from suyton.domain.movement.movement import Movement
 from suyton.domain.nomination import appraisal
@@ -51,21 +51,21 @@ class SameDayPrizes:
     """This title's prize before any deduction."""
 
     @classmethod
-    def add_up(cls, own: Recipient, others: Iterable[Recipient]) -> "SameDayPrizes":
-        titles = (own, *others)
+    def add_up(cls, own_title: Recipient, other_titles: Iterable[Recipient]) -> "SameDayPrizes":
+        titles = (own_title, *other_titles)
         full_prizes_vnd = [title.prize_vnd + title.paid_before_vnd for title in titles]
         return cls(
             paid_vnd=sum(title.prize_vnd for title in titles),
             highest_vnd=max(full_prizes_vnd),
-            own_vnd=own.prize_vnd,
+            own_vnd=own_title.prize_vnd,
             own_full_vnd=full_prizes_vnd[0],
         )
 
     @property
     def deduction_vnd(self) -> int:
         """Return the amount to deduct from this title's prize, so that all titles together pay the highest prize."""
-        excess = self.paid_vnd - self.own_vnd + self.own_full_vnd - self.highest_vnd
-        return min(max(excess, 0), self.own_full_vnd)
+        excess_vnd = self.paid_vnd - self.own_vnd + self.own_full_vnd - self.highest_vnd
+        return min(max(excess_vnd, 0), self.own_full_vnd)
 
     @property
     def is_overpaid(self) -> bool:
@@ -146,50 +146,50 @@ class FinalCheck:
         check_movement_not_escaped(self.case, self.evidence.movements)
         check_within_allowances(self.case, self.evidence.uses)
 
-    def list_findings(self, at: datetime, reached: Progress = Progress.PASSED) -> tuple[Finding, ...]:
-        """List findings against the award: repeats that are at or past ``reached``, unmet conditions and doubts."""
-        repeats = (self.describe(repeat) for repeat in self.list_repeats() if repeat.progress >= reached)
-        return tuple(dict.fromkeys((*repeats, *self._list_unmet_conditions(at), *self.list_doubts(at))))
+    def list_findings(self, at: datetime, min_progress: Progress = Progress.PASSED) -> tuple[Finding, ...]:
+        """List findings against the award: repeats that have come at least so far, unmet conditions and warnings."""
+        repeats = (self.describe(repeat) for repeat in self.list_repeats() if repeat.progress >= min_progress)
+        return tuple(dict.fromkeys((*repeats, *self._list_unmet_conditions(at), *self.list_warnings(at))))
 
     def describe(self, repeat: Repeat) -> Finding:
         case = self.case
-        state = "granted" if repeat.progress is Progress.GRANTED else "pending"
-        facts = {
+        code_suffix = "granted" if repeat.progress is Progress.GRANTED else "pending"
+        params = {
             "achievement": case.achievement_name or case.achievement_id,
             "year": str(case.year),
             "award": case.award_id,
             "decision": repeat.decision_number or "–",
         }
-        code = f"repeat.{repeat.what}_{state}" if repeat.what in RESERVED else f"repeat.{repeat.what}"
+        code = f"repeat.{repeat.kind}_{code_suffix}" if repeat.kind in RESERVED else f"repeat.{repeat.kind}"
         return Finding(
-            rule_id=f"repeat_{repeat.what}",
+            rule_id=f"repeat_{repeat.kind}",
             answer=Answer.NOT_ELIGIBLE,
             source="",
             confirmed=True,
             code=code,
-            facts=tuple(facts.items()),
+            facts=tuple(params.items()),
         )
 
     def _build_refusal(self, repeat: Repeat, step: Progress) -> errors.DomainError:
         """Choose the error, and the advice in it, for a case that would repeat an award at this step."""
         case = self.case
-        if step is Progress.PASSED and repeat.nomination_id and repeat.what in RESERVED:
-            reservation = map_reservations(case)[repeat.what]
+        if step is Progress.PASSED and repeat.nomination_id and repeat.kind in RESERVED:
+            reservation = map_reservations(case)[repeat.kind]
             return build_already_used_error(reservation, repeat.nomination_id, repeat.decision_number)
-        if repeat.what is Repeated.PRIZE:
+        if repeat.kind is Repeated.PRIZE:
             return errors.PrizeAlreadyPaid(name=case.honoured_name, nomination=case.id, variant=step.name.lower())
-        if repeat.what is Repeated.AWARD and step >= Progress.DRAFTED:
+        if repeat.kind is Repeated.AWARD and step >= Progress.DRAFTED:
             return errors.AwardAlreadyHeld(
                 name=case.honoured_name, award=case.award_id, nomination=case.id, variant=step.name.lower()
             )
 
         findings = appraisal.findings_to_json([self.describe(repeat)])
-        advice = {"variant": "same_decision" if repeat.what is Repeated.DECISION else step.name.lower()}
-        if (repeat.what, step) == (Repeated.ACHIEVEMENT, Progress.PROPOSED):
-            advice = advise_on_repeated_achievement(case, self.list_repeats(), self.evidence.movements)
-        return errors.AwardRepeated(name=case.honoured_name, findings=findings, nomination=case.id, **advice)
+        advice_params = {"variant": "same_decision" if repeat.kind is Repeated.DECISION else step.name.lower()}
+        if (repeat.kind, step) == (Repeated.ACHIEVEMENT, Progress.PROPOSED):
+            advice_params = advise_on_repeated_achievement(case, self.list_repeats(), self.evidence.movements)
+        return errors.AwardRepeated(name=case.honoured_name, findings=findings, nomination=case.id, **advice_params)
 
-    def list_doubts(self, at: datetime) -> Iterator[Finding]:
+    def list_warnings(self, at: datetime) -> Iterator[Finding]:
         """Yield warnings that refuse nothing, such as a hold on another case, a namesake or a similar deed."""
         case = self.case
         evidence = self.evidence
@@ -199,19 +199,21 @@ class FinalCheck:
         yield from list_related_awards(case, record, evidence.other_cases, self.rulebook)
         for namesake in evidence.namesakes:
             yield from judge_namesake(case, namesake, self.rulebook, at)
-        yield from (build_doubt("repeat.prize_printed", award=award_id) for award_id in evidence.printed_title_ids)
+        yield from (
+            build_warning_finding("repeat.prize_printed", award=award_id) for award_id in evidence.printed_title_ids
+        )
 
         if has_merit_year_just_begun(case.kind, case.achieved_to or date(case.year, 12, 31), to_local_date(at)):
-            yield build_doubt("year.just_begun", year=str(case.year))
+            yield build_warning_finding("year.just_begun", year=str(case.year))
         if self.evidence.prizes.is_underpaid:
-            yield build_doubt("repeat.prize_unpaid")
+            yield build_warning_finding("repeat.prize_unpaid")
 
         is_disciplined = any(
             not discipline.of_member and is_discipline_in_year(discipline, case.year)
             for discipline in record.disciplines
         )
         if is_disciplined and self.rulebook and not self.rulebook.general_rule(GeneralRuleId.DISCIPLINE_PERIOD):
-            yield build_doubt("discipline_period.not_judged", year=str(case.year))
+            yield build_warning_finding("discipline_period.not_judged", year=str(case.year))
 
     def _list_unmet_conditions(self, at: datetime) -> Iterator[Finding]:
         """Yield each condition that fails now, or that was proven at the appraisal and no longer is."""
@@ -241,9 +243,9 @@ def list_objections(case: Nomination) -> list[Finding]:
     agency_names = (
         consultation.agency_name for consultation in case.consultations if consultation.answer is AgencyAnswer.NEGATIVE
     )
-    return [build_doubt("opinion.negative", agency=name) for name in agency_names]
+    return [build_warning_finding("opinion.negative", agency=name) for name in agency_names]
 
 
 def _is_about_repeat(finding: Finding) -> bool:
-    rules = GeneralRuleId.ONE_REWARD, GeneralRuleId.ONE_REWARD_A_YEAR, Measure.NEVER_HELD
-    return finding.code.partition(".")[0] in rules
+    repeat_rule_ids = GeneralRuleId.ONE_REWARD, GeneralRuleId.ONE_REWARD_A_YEAR, Measure.NEVER_HELD
+    return finding.code.partition(".")[0] in repeat_rule_ids

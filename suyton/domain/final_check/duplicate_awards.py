@@ -44,7 +44,7 @@ RESERVED = frozenset({Repeated.ACHIEVEMENT, Repeated.YEAR, Repeated.AWARD})
 class Repeat:
     """An award or another case of the nominee that rewards the same thing as this case."""
 
-    what: Repeated
+    kind: Repeated
     progress: Progress
     """How far the other has come."""
     nomination_id: str = ""
@@ -78,31 +78,32 @@ def may_repeat_an_award(case: Nomination) -> bool:
 
 def list_competing_cases(case: Nomination, nominee_cases: Iterable[Nomination]) -> Iterator[Repeat]:
     """Yield the nominee's other cases that claim the same achievement, year or award, even if not yet reserved."""
-    own_claims = set(list_claim_keys(case, [""]))
+    # With an empty record id, the keys of one person's different records are equal.
+    own_claims = set(list_claim_keys(case, record_ids=[""]))
     for other_case in nominee_cases:
         if other_case.id == case.id:
             continue
-        shared_claims = own_claims.intersection(list_claim_keys(other_case, [""]))
+        shared_claims = own_claims.intersection(list_claim_keys(other_case, record_ids=[""]))
         for kind, _ in sorted(shared_claims):
             if conflicts_with_reservation(case, kind, other_case.period):
                 yield Repeat(kind, Progress.PROPOSED, other_case.id, period=other_case.period)
 
 
-def conflicts_with_reservation(case: Nomination, what: Repeated, period: AchievementPeriod) -> bool:
+def conflicts_with_reservation(case: Nomination, kind: Repeated, period: AchievementPeriod) -> bool:
     """Return whether the case's reservation of this achievement, year or award also covers ``period``."""
-    return not map_reservations(case)[what].is_separate_from(period)
+    return not map_reservations(case)[kind].is_separate_from(period)
 
 
 def advise_on_repeated_achievement(
     case: Nomination, repeats: Collection[Repeat], movements: Iterable[Movement]
 ) -> dict[str, str]:
     """Return the message variant and facts that advise a proposer whose achievement was refused as a repeat."""
-    if any(repeat.what is not Repeated.ACHIEVEMENT and repeat.progress is Progress.GRANTED for repeat in repeats):
+    if any(repeat.kind is not Repeated.ACHIEVEMENT and repeat.progress is Progress.GRANTED for repeat in repeats):
         return {"variant": "proposed"}  # another achievement would be refused too
     if case.kind is not CommendationKind.MOVEMENT:
         return {"variant": "proposed_deed"}
 
-    periods = (repeat.period for repeat in repeats if repeat.what is Repeated.ACHIEVEMENT and repeat.period)
+    periods = (repeat.period for repeat in repeats if repeat.kind is Repeated.ACHIEVEMENT and repeat.period)
     last_rewarded_day = max((period.days[1] for period in periods), default=date.max)
     ends_on = next((movement.ends_on for movement in movements if movement.id == case.achievement_id), date.max)
     return (
@@ -149,10 +150,12 @@ def _list_repeat_kinds(
         yield Repeated.DECISION
 
 
-def _is_same_annual_award(case: Nomination, other: Honour, rulebook: Rulebook | None) -> bool:
+def _is_same_annual_award(case: Nomination, other_honour: Honour, rulebook: Rulebook | None) -> bool:
     """Return whether both are one award for one year's merit. All State orders share an id, so they are not compared."""
-    is_annual = case.kind is other.kind is CommendationKind.MERIT and not case.particulars.state_order
-    if not (is_annual and (other.award_id, other.year) == (case.award_id, case.year)):
+    is_annual = case.kind is other_honour.kind is CommendationKind.MERIT and not case.particulars.state_order
+    if not (is_annual and (other_honour.award_id, other_honour.year) == (case.award_id, case.year)):
         return False
     # A list seldom says for what a commendation was given, but a title is always for a year.
-    return bool(other.nomination_id or (rulebook and rulebook.award(case.award_id).category is AwardCategory.TITLE))
+    return bool(
+        other_honour.nomination_id or (rulebook and rulebook.award(case.award_id).category is AwardCategory.TITLE)
+    )

@@ -12,7 +12,7 @@ from suyton.domain.final_check.duplicate_awards import (
     list_repeated_honours,
 )
 from suyton.domain.final_check.warnings import (
-    build_doubt,
+    build_warning_finding,
     list_holds_and_measures,
     list_similar_cancelled_cases,
     list_similar_deeds,
@@ -59,7 +59,7 @@ def list_namesake_repeats(case: Nomination, namesake: NamesakeEvidence, rulebook
     return [
         repeat
         for repeat in _list_repeats(case, namesake, rulebook)
-        if repeat.what in {Repeated.ACHIEVEMENT, Repeated.AWARD}
+        if repeat.kind in {Repeated.ACHIEVEMENT, Repeated.AWARD}
     ]
 
 
@@ -73,35 +73,39 @@ def judge_namesake(
     """
     unit_name = namesake.unit_name or "–"
     for repeat in _list_repeats(case, namesake, rulebook):
-        if repeat.what in {Repeated.ACHIEVEMENT, Repeated.AWARD} or namesake.resemblance is Resemblance.DETAILS:
+        if repeat.kind in {Repeated.ACHIEVEMENT, Repeated.AWARD} or namesake.resemblance is Resemblance.DETAILS:
             yield _describe_repeat(case, namesake, repeat)
     if namesake.resemblance is Resemblance.SPELLING:
         return
 
-    is_likely = namesake.resemblance is Resemblance.DETAILS
+    is_likely_same_person = namesake.resemblance is Resemblance.DETAILS
     related_cases = [
         other_case
         for other_case in namesake.cases
-        if is_likely or _are_dates_near(case, other_case) or other_case.achievement_id == case.achievement_id
+        if is_likely_same_person
+        or _are_dates_near(case, other_case)
+        or other_case.achievement_id == case.achievement_id
     ]
-    for name in dict.fromkeys(list_similar_deeds(case, namesake.record, related_cases)):
-        yield build_doubt(f"{NAMESAKE}.similar", unit=unit_name, achievement=name)
+    for achievement_name in dict.fromkeys(list_similar_deeds(case, namesake.record, related_cases)):
+        yield build_warning_finding(f"{NAMESAKE}.similar", unit=unit_name, achievement=achievement_name)
     if case.achievement_id:
         for cancelled_case in list_similar_cancelled_cases(case, related_cases):
-            yield build_doubt(f"{NAMESAKE}.cancelled", unit=unit_name, outcome=cancelled_case.outcome)
+            yield build_warning_finding(f"{NAMESAKE}.cancelled", unit=unit_name, outcome=cancelled_case.outcome)
     if case.kind is CommendationKind.SUDDEN:
         for honour in list_unnamed_awards(case, namesake.record, rulebook):
-            yield build_doubt(f"{NAMESAKE}.unnamed", unit=unit_name, award=honour.award_id, year=str(honour.year))
+            yield build_warning_finding(
+                f"{NAMESAKE}.unnamed", unit=unit_name, award=honour.award_id, year=str(honour.year)
+            )
     if _has_hold_or_measure(case, namesake, rulebook, at):
-        yield build_doubt(f"{NAMESAKE}.disciplined", unit=unit_name)
+        yield build_warning_finding(f"{NAMESAKE}.disciplined", unit=unit_name)
 
 
-def list_renaming_doubts(
+def list_renaming_warnings(
     case: Nomination, namesakes: tuple[NamesakeEvidence, ...], rulebook: Rulebook | None, *, is_name_taken: bool
 ) -> Iterator[Finding]:
     """Yield the warnings about correcting a recipient's name. ``namesakes`` are the people who have the new name."""
     if is_name_taken:
-        yield build_doubt(f"{NAMESAKE}.corrected_name")
+        yield build_warning_finding(f"{NAMESAKE}.corrected_name")
     for namesake in namesakes:
         yield from (
             _describe_repeat(case, namesake, repeat) for repeat in list_namesake_repeats(case, namesake, rulebook)
@@ -123,8 +127,8 @@ def _list_repeats(case: Nomination, namesake: NamesakeEvidence, rulebook: Rulebo
 
 
 def _describe_repeat(case: Nomination, namesake: NamesakeEvidence, repeat: Repeat) -> Finding:
-    repeat_kind = repeat.what if repeat.what in {Repeated.ACHIEVEMENT, Repeated.AWARD} else Repeated.YEAR
-    return build_doubt(
+    repeat_kind = repeat.kind if repeat.kind in {Repeated.ACHIEVEMENT, Repeated.AWARD} else Repeated.YEAR
+    return build_warning_finding(
         f"{NAMESAKE}.{repeat_kind}_{'granted' if repeat.progress is Progress.GRANTED else 'pending'}",
         unit=namesake.unit_name or "–",
         achievement=case.achievement_name or case.achievement_id,
@@ -134,11 +138,11 @@ def _describe_repeat(case: Nomination, namesake: NamesakeEvidence, repeat: Repea
     )
 
 
-def _are_dates_near(case: Nomination, other: Nomination) -> bool:
+def _are_dates_near(case: Nomination, other_case: Nomination) -> bool:
     """Return whether two cases' periods are close enough to be one deed. A case without dates covers its whole year."""
-    first, last = case.period.days
-    other_first, other_last = other.period.days
-    return max(first, other_first) - min(last, other_last) <= _SLIP_IN_DATES
+    first_day, last_day = case.period.days
+    other_first_day, other_last_day = other_case.period.days
+    return max(first_day, other_first_day) - min(last_day, other_last_day) <= _SLIP_IN_DATES
 
 
 def _has_hold_or_measure(case: Nomination, namesake: NamesakeEvidence, rulebook: Rulebook | None, at: datetime) -> bool:

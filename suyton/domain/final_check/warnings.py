@@ -1,4 +1,4 @@
-"""Doubts: warnings about a nominee that the signer sees, but that do not block the award."""
+"""Warnings about a nominee that the signer sees, but that do not block the award."""
 
 import re
 from collections.abc import Iterable, Iterator
@@ -18,20 +18,20 @@ from suyton.domain.rules.award_rules import CommendationKind, GeneralRuleId, Mea
 from suyton.domain.rules.rulebook import Rulebook
 
 
-def build_doubt(code: str, **facts: str) -> Finding:
+def build_warning_finding(code: str, **params: str) -> Finding:
     return Finding(
         rule_id=code.partition(".")[0],
         answer=Answer.CANNOT_TELL,
         source="",
         confirmed=True,
         code=code,
-        facts=tuple(facts.items()),
+        facts=tuple(params.items()),
     )
 
 
 def reveals_discipline(finding: Finding) -> bool:
-    rules = GeneralRuleId.DISCIPLINE_PERIOD, Measure.NO_DISCIPLINE, Measure.NEVER_DISCIPLINED
-    return finding.code.partition(".")[0] in rules
+    discipline_rule_ids = GeneralRuleId.DISCIPLINE_PERIOD, Measure.NO_DISCIPLINE, Measure.NEVER_DISCIPLINED
+    return finding.code.partition(".")[0] in discipline_rule_ids
 
 
 def list_holds_and_measures(
@@ -51,12 +51,12 @@ def list_holds_and_measures(
         is_known = fact.standing is not FactStanding.STRUCK and (fact.declared_at or at) <= at
         if is_known and isinstance(content, RecordedHold) and (content.to is None or day < content.to):
             code = "hold.recorded" if is_confirmed else "hold.declared"
-            yield build_doubt(code, cause=content.cause, since=content.since.isoformat())
+            yield build_warning_finding(code, cause=content.cause, since=content.since.isoformat())
         if is_known and isinstance(content, Discipline) and not content.of_member:
             is_in_force = content.to is None or day <= content.to
             if is_in_force or (not is_confirmed and is_discipline_in_year(content, case.year)):
                 code = "discipline_period.lasting" if is_confirmed else "discipline_period.declared"
-                yield build_doubt(code, level=content.level, since=content.since.isoformat())
+                yield build_warning_finding(code, level=content.level, since=content.since.isoformat())
 
 
 def _warn_of_holds(other_case: Nomination, at: datetime) -> Iterator[Finding]:
@@ -73,7 +73,7 @@ def _warn_of_holds(other_case: Nomination, at: datetime) -> Iterator[Finding]:
         else:
             code = "hold.other_case"
         opened_on = to_local_date(hold.opened_at)
-        yield build_doubt(
+        yield build_warning_finding(
             code, award=other_case.award_id, cause=hold.cause, since=opened_on.isoformat(), reason=hold.reason
         )
 
@@ -83,20 +83,20 @@ def list_related_awards(
 ) -> Iterator[Finding]:
     """Yield warnings of the nominee's other awards and cases that may reward the same achievement."""
     for name in dict.fromkeys(list_similar_deeds(case, record, cases)):
-        yield build_doubt("repeat.similar", achievement=name)
+        yield build_warning_finding("repeat.similar", achievement=name)
 
     for cancelled_case in list_similar_cancelled_cases(case, cases):
-        yield build_doubt("repeat.cancelled", award=cancelled_case.award_id, outcome=cancelled_case.outcome)
+        yield build_warning_finding("repeat.cancelled", award=cancelled_case.award_id, outcome=cancelled_case.outcome)
         if cancelled_case.recovery and cancelled_case.recovery.money_left_vnd:
-            yield build_doubt("repeat.prize_kept", kept=str(cancelled_case.recovery.money_left_vnd))
+            yield build_warning_finding("repeat.prize_kept", kept=str(cancelled_case.recovery.money_left_vnd))
 
     for other_case in cases:
         is_recent = to_local_date(other_case.stage_since).year >= case.year
         if other_case.id != case.id and other_case.outcome == Outcome.REFUSED_VIOLATION and is_recent:
-            yield build_doubt("repeat.refused", award=other_case.award_id, reason=other_case.reason)
+            yield build_warning_finding("repeat.refused", award=other_case.award_id, reason=other_case.reason)
 
     for honour in list_unnamed_awards(case, record, rulebook):
-        yield build_doubt(
+        yield build_warning_finding(
             "repeat.unnamed", award=honour.award_id, year=str(honour.year), decision=honour.decision_number or "–"
         )
 
@@ -104,7 +104,7 @@ def list_related_awards(
         award_slug = slugify_name(rulebook.award(case.award_id).name_vi)
         for honour in resolve_imported_award_ids(record, rulebook.awards).honours:
             if honour.imported_from and _is_reworded(award_slug, slugify_name(honour.award_id)):
-                yield build_doubt("repeat.similar_award", award=honour.award_id, year=str(honour.year))
+                yield build_warning_finding("repeat.similar_award", award=honour.award_id, year=str(honour.year))
 
 
 def list_similar_deeds(case: Nomination, record: SubjectRecord, cases: Iterable[Nomination]) -> Iterator[str]:
@@ -154,15 +154,17 @@ def list_unnamed_awards(case: Nomination, record: SubjectRecord, rulebook: Ruleb
             yield honour
 
 
-def _may_be_same_deed(case: Nomination, other: Nomination) -> bool:
+def _may_be_same_deed(case: Nomination, other_case: Nomination) -> bool:
     """Return whether two cases of one year may be for the same deed: similar names, or two different sudden deeds."""
-    is_sudden = case.kind is other.kind is CommendationKind.SUDDEN and case.achievement_id != other.achievement_id
-    return other.year == case.year and (is_sudden or _is_reworded(case.achievement_id, other.achievement_id))
+    is_sudden = (
+        case.kind is other_case.kind is CommendationKind.SUDDEN and case.achievement_id != other_case.achievement_id
+    )
+    return other_case.year == case.year and (is_sudden or _is_reworded(case.achievement_id, other_case.achievement_id))
 
 
 def _is_reworded(achievement_id: str, other_id: str) -> bool:
     """Return whether two achievement ids differ, but one contains all the words of the other."""
     words = set(achievement_id.split("-"))
-    other = set(other_id.split("-"))
+    other_words = set(other_id.split("-"))
     are_different = bool(achievement_id and other_id) and achievement_id != other_id
-    return are_different and (words <= other or other <= words)
+    return are_different and (words <= other_words or other_words <= words)

@@ -51,8 +51,8 @@ def _may_be_for_movement(movement: Movement, candidature: Candidature) -> bool:
     """
     is_limited = limits_award(movement, candidature.award_id)
     lacks_name = movement.dossiers_due_on is not None and not candidature.achievement_id
-    is_of_its_time = overlaps_movement(movement, candidature.achieved_from, candidature.achieved_to)
-    return has_similar_name(movement, candidature.achievement_id) or (is_of_its_time and (is_limited or lacks_name))
+    do_periods_overlap = overlaps_movement(movement, candidature.achieved_from, candidature.achieved_to)
+    return has_similar_name(movement, candidature.achievement_id) or (do_periods_overlap and (is_limited or lacks_name))
 
 
 def is_misnamed_in_case(movement: Movement, case: Nomination, movement_ids: Container[str]) -> bool:
@@ -97,8 +97,8 @@ def is_named_by(movement: Movement, achievement_id: str) -> bool:
     )
 
 
-def overlaps_movement(movement: Movement, first: date | None, last: date | None) -> bool:
-    return (first or date.min) <= movement.ends_on and movement.begins_on <= (last or date.max)
+def overlaps_movement(movement: Movement, first_day: date | None, last_day: date | None) -> bool:
+    return (first_day or date.min) <= movement.ends_on and movement.begins_on <= (last_day or date.max)
 
 
 def has_similar_name(movement: Movement, achievement_id: str) -> bool:

@@ -125,6 +125,7 @@ class Movement:
     stage: MovementStage
     stage_since: datetime
     papers: tuple[DocumentReference, ...] = ()
+    """The files that support its plan, each as ``POST /documents`` returned it."""
     registrations: Mapping[str, Registration] = field(default_factory=dict)
     """The registrations by unit id."""
     review: str = ""
@@ -236,16 +237,16 @@ def _set_name_and_period(case: Movement, name: str, begins_on: date, ends_on: da
     if last_day < first_day:
         raise errors.PeriodReversed(first=first_day, last=last_day)
     allowances = tuple(replace(allowance, source=name) for allowance in case.allowances)
-    after = replace(case, name=name, begins_on=begins_on, ends_on=ends_on, allowances=allowances)
-    return Change(after, {"title": name, "begins_on": first_day, "ends_on": last_day})
+    changed_movement = replace(case, name=name, begins_on=begins_on, ends_on=ends_on, allowances=allowances)
+    return Change(changed_movement, {"title": name, "begins_on": first_day, "ends_on": last_day})
 
 
-def check_movement_name_free(movement: Movement, known: Iterable[Movement]) -> None:
+def check_movement_name_free(movement: Movement, movements: Iterable[Movement]) -> None:
     """Raise NameTaken if another movement has or had this name, since proposals find a movement by its name."""
     slug = slugify_name(movement.name)
     if any(
         other_movement.id != movement.id and slug in {other_movement.id, slugify_name(other_movement.name)}
-        for other_movement in known
+        for other_movement in movements
     ):
         raise errors.NameTaken(name=movement.name)
 
@@ -266,8 +267,8 @@ class ReportMovement(OnMovement):
     def apply_change(self, case: Movement, act: Act, rulebook: Rulebook) -> Change[Movement]:
         case.check_unit_joined(self.unit_id)
         results = {**case.results, self.unit_id: MovementResult(self.achieved, self.percent)}
-        facts = {"unit": self.unit_id, "percent": str(self.percent)}
-        return Change(replace(case, results=results), facts)
+        details = {"unit": self.unit_id, "percent": str(self.percent)}
+        return Change(replace(case, results=results), details)
 
 
 class JoinMovement(OnMovement):
@@ -291,8 +292,8 @@ class JoinMovement(OnMovement):
     def apply_change(self, case: Movement, act: Act, rulebook: Rulebook) -> Change[Movement]:
         award_ids = tuple(rulebook.award(award_id).id for award_id in dict.fromkeys(self.award_ids))
         new_registrations = {self.unit_id: Registration(award_ids, self.targets, act.at)}
-        after = replace(case, registrations={**case.registrations, **new_registrations})
-        facts = {"unit": self.unit_id, "aims": ", ".join(award_ids)}
+        changed_movement = replace(case, registrations={**case.registrations, **new_registrations})
+        details = {"unit": self.unit_id, "aims": ", ".join(award_ids)}
 
         if self.headcount is None:
             remaining_headcounts = {
@@ -300,9 +301,9 @@ class JoinMovement(OnMovement):
                 for unit_id, headcount in case.headcounts.items()
                 if not (self.erase and unit_id == self.unit_id)
             }
-            return Change(replace(after, headcounts=remaining_headcounts), facts)
+            return Change(replace(changed_movement, headcounts=remaining_headcounts), details)
         headcounts = {**case.headcounts, self.unit_id: self.headcount}
-        return Change(replace(after, headcounts=headcounts), facts | {"headcount": str(self.headcount)})
+        return Change(replace(changed_movement, headcounts=headcounts), details | {"headcount": str(self.headcount)})
 
 
 class SetLastDay(OnMovement):
@@ -322,24 +323,24 @@ class SetLastDay(OnMovement):
     refusals = [errors.LastDayUnclear, errors.LastDayOutside]
 
     def apply_change(self, case: Movement, act: Act, rulebook: Rulebook) -> Change[Movement]:
-        due = self._compute_last_day(case, rulebook)
-        if due and not case.begins_on <= due <= (self.conference_on or due):
+        due_on = self._compute_last_day(case, rulebook)
+        if due_on and not case.begins_on <= due_on <= (self.conference_on or due_on):
             raise errors.LastDayOutside(first=case.begins_on.isoformat())
-        due = min(move_off_day_of_rest(due, rulebook), self.conference_on or date.max) if due else None
-        days = {"dossiers_due_on": due, "conference_on": self.conference_on}
-        after = replace(case, dossiers_due_on=due, conference_on=self.conference_on)
-        return Change(after, {name: day.isoformat() for name, day in days.items() if day})
+        due_on = min(move_off_day_of_rest(due_on, rulebook), self.conference_on or date.max) if due_on else None
+        days_by_detail_name = {"dossiers_due_on": due_on, "conference_on": self.conference_on}
+        changed_movement = replace(case, dossiers_due_on=due_on, conference_on=self.conference_on)
+        return Change(changed_movement, {name: day.isoformat() for name, day in days_by_detail_name.items() if day})
 
     def _compute_last_day(self, case: Movement, rulebook: Rulebook) -> date | None:
         if self.days_before is None and (self.dossiers_due_on or not self.conference_on):
             return self.dossiers_due_on
-        usual = rulebook.limit("movement_dossier_limit_days")
-        days = usual.value if usual and self.days_before is None else self.days_before
-        if days is None or self.dossiers_due_on or not self.conference_on:
+        default_limit = rulebook.limit("movement_dossier_limit_days")
+        days_before = default_limit.value if default_limit and self.days_before is None else self.days_before
+        if days_before is None or self.dossiers_due_on or not self.conference_on:
             raise errors.LastDayUnclear()
-        if days > (self.conference_on - case.begins_on).days:
+        if days_before > (self.conference_on - case.begins_on).days:
             raise errors.LastDayOutside(first=case.begins_on.isoformat())
-        return self.conference_on - timedelta(days=days)
+        return self.conference_on - timedelta(days=days_before)
 
 
 class ReviewMovement(OnMovement):
@@ -367,9 +368,9 @@ class ReviewMovement(OnMovement):
             raise errors.ExemplarUnhonoured()
 
         honours = tuple(honours_by_unit_id.values())
-        after = replace(case, review=self.findings, honours=honours, exemplary=self.exemplary)
-        facts = {"honours": ", ".join(honours_by_unit_id), "exemplary": ", ".join(self.exemplary)}
-        return Change(after, drop_empty_values(facts))
+        changed_movement = replace(case, review=self.findings, honours=honours, exemplary=self.exemplary)
+        details = {"honours": ", ".join(honours_by_unit_id), "exemplary": ", ".join(self.exemplary)}
+        return Change(changed_movement, drop_empty_values(details))
 
 
 class SetMovementAllowance(AllowanceTerms, OnMovement):
@@ -401,8 +402,8 @@ class SetMovementAllowance(AllowanceTerms, OnMovement):
         check_allowance(new_allowance)
 
         allowances_by_id = {allowance.id: allowance for allowance in (*case.allowances, new_allowance)}
-        facts = {"allowance": new_allowance.id, "award": award.id, "own_value": ", ".join(self.list_term_texts())}
-        return Change(replace(case, allowances=tuple(allowances_by_id.values())), facts)
+        details = {"allowance": new_allowance.id, "award": award.id, "own_value": ", ".join(self.list_term_texts())}
+        return Change(replace(case, allowances=tuple(allowances_by_id.values())), details)
 
 
 class RemoveMovementAllowance(OnMovement):
@@ -443,11 +444,11 @@ def list_movement_awards(rulebook: Rulebook) -> tuple[str, ...]:
     )
 
 
-def list_open_tasks(movement: Movement, nominated: Container[str]) -> Iterator[Task]:
+def list_open_tasks(movement: Movement, nominated_unit_ids: Container[str]) -> Iterator[Task]:
     """Yield the movement's open tasks.
 
-    Units report, and the standing body reviews, by the last day. Then each unit named for an award
-    sends a dossier, unless it is already ``nominated``.
+    Units report, and the standing body reviews, by the last day. Then each unit named for an award sends a dossier,
+    unless it is already nominated.
     """
     make_task = partial(Task, movement.chain, since=movement.stage_since, title=movement.name)
     if movement.stage is MovementStage.LAUNCHED:
@@ -460,5 +461,5 @@ def list_open_tasks(movement: Movement, nominated: Container[str]) -> Iterator[T
         datetime.combine(movement.dossiers_due_on, CLOSE_OF_BUSINESS, HANOI) if movement.dossiers_due_on else None
     )
     for honour in movement.honours:
-        if honour.unit_id not in nominated:
+        if honour.unit_id not in nominated_unit_ids:
             yield make_task(NOMINATE_TASK, Role.UNIT_OFFICER, honour.unit_id, until=dossiers_due_at)

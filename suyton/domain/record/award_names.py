@@ -30,13 +30,13 @@ def index_former_names(editions: Sequence[OwnRules]) -> AwardIdsByName:
     return {name: award_id for name, award_id in all_ids_by_name.items() if name not in current_ids_by_name}
 
 
-def find_award_id(id_or_name: str, awards: AwardIdsByName) -> str:
+def find_award_id(id_or_name: str, award_ids_by_name: AwardIdsByName) -> str:
     """Return the id of the award with this name, or else the text itself."""
-    return awards.get(_canonicalize(id_or_name), id_or_name)
+    return award_ids_by_name.get(_canonicalize(id_or_name), id_or_name)
 
 
-def resolve_honour_award_id(honour: Honour, awards: AwardIdsByName) -> Honour:
-    award_id = find_award_id(honour.award_id, awards) if honour.imported_from else honour.award_id
+def resolve_honour_award_id(honour: Honour, award_ids_by_name: AwardIdsByName) -> Honour:
+    award_id = find_award_id(honour.award_id, award_ids_by_name) if honour.imported_from else honour.award_id
     return honour if award_id == honour.award_id else replace(honour, award_id=award_id)
 
 
@@ -46,6 +46,6 @@ def resolve_imported_award_ids(record: SubjectRecord, awards: Iterable[AwardRule
     return resolve_award_ids_by_index(record, index_awards_by_name(awards))
 
 
-def resolve_award_ids_by_index(record: SubjectRecord, awards: AwardIdsByName) -> SubjectRecord:
-    honours = tuple(resolve_honour_award_id(honour, awards) for honour in record.honours)
+def resolve_award_ids_by_index(record: SubjectRecord, award_ids_by_name: AwardIdsByName) -> SubjectRecord:
+    honours = tuple(resolve_honour_award_id(honour, award_ids_by_name) for honour in record.honours)
     return record if honours == record.honours else replace(record, honours=honours)

@@ -31,12 +31,18 @@ NEVER_DISCIPLINED = "never_disciplined"
 
 
 class RuleResult(NamedTuple):
-    """The result of one rule. ``code``, if given, replaces the default finding code."""
+    """The result of one rule, from which its `Finding` is built.
+
+    ``code``, if given, replaces the default finding code.
+    """
 
     answer: Answer
-    used: tuple[str, ...] = ()
-    would_change: tuple[str, ...] = ()
-    facts: tuple[tuple[str, str], ...] = ()
+    proof: tuple[str, ...] = ()
+    """Descriptions of the recorded facts that the rule read."""
+    remedies: tuple[str, ...] = ()
+    """The codes of the facts or papers that would change the answer."""
+    params: tuple[tuple[str, str], ...] = ()
+    """The parameters of the finding's message."""
     code: str = ""
 
 
@@ -62,27 +68,29 @@ class ClaimFacts:
         self.valid_honours = [honour for honour in record.honours if not honour.cancelled]
         builds_on_merit = claim.kind is CommendationKind.MERIT and GeneralRuleId.NO_SUDDEN_TOWARD_MERIT in rule_ids
         excluded_kinds = KINDS_NOT_TOWARD_MERIT if builds_on_merit else ()
-        self.left_out = [honour for honour in self.valid_honours if honour.kind in excluded_kinds]
+        self.excluded_honours = [honour for honour in self.valid_honours if honour.kind in excluded_kinds]
 
-        self.ratings = _group_by_year(record.ratings)
-        self.honours = _group_by_year(honour for honour in self.valid_honours if honour.kind not in excluded_kinds)
-        self.attestations = _group_by_year(record.attestations)
-        self.shares = _group_by_year(record.shares)
-        self.member_honours = _group_by_year(record.member_honours)
-        self.spent = self._find_used_initiative_ids(rule_ids)
+        self.ratings_by_year = _group_by_year(record.ratings)
+        self.honours_by_year = _group_by_year(
+            honour for honour in self.valid_honours if honour.kind not in excluded_kinds
+        )
+        self.attestations_by_year = _group_by_year(record.attestations)
+        self.shares_by_year = _group_by_year(record.shares)
+        self.member_honours_by_year = _group_by_year(record.member_honours)
+        self.used_initiative_ids = self._find_used_initiative_ids(rule_ids)
 
         discipline_rule = rulebook.general_rule(GeneralRuleId.DISCIPLINE_PERIOD)
         self._min_months_after_discipline = discipline_rule.months_left if discipline_rule else 0
-        self._periods: list[Discipline] = []
+        self._disciplines: list[Discipline] = []
         if GeneralRuleId.DISCIPLINE_PERIOD in rule_ids:
-            self._periods = [discipline for discipline in record.disciplines if not discipline.of_member]
+            self._disciplines = [discipline for discipline in record.disciplines if not discipline.of_member]
 
-    def list_years_up_to_award_year(self, count: int) -> range:
-        return range(self.claim.year - count + 1, self.claim.year + 1)
+    def list_years_up_to_award_year(self, year_count: int) -> range:
+        return range(self.claim.year - year_count + 1, self.claim.year + 1)
 
     def list_disciplines_in_year(self, year: int) -> list[Discipline]:
         """List the subject's own disciplinary periods that overlap a year."""
-        return [discipline for discipline in self._periods if is_discipline_in_year(discipline, year)]
+        return [discipline for discipline in self._disciplines if is_discipline_in_year(discipline, year)]
 
     def judge_year_under_discipline(self, year: int) -> Answer:
         """Judge whether a year counts despite the subject's disciplinary periods.
@@ -112,12 +120,14 @@ class ClaimFacts:
 
     def judge_by_attestations(self, attested_fact: str, year: int) -> Answer:
         """Judge by a year's attestations: CANNOT_TELL if there are none or they conflict."""
-        answers = {
-            attestation.holds for attestation in self.attestations.get(year, ()) if attestation.what == attested_fact
+        attested_values = {
+            attestation.holds
+            for attestation in self.attestations_by_year.get(year, ())
+            if attestation.what == attested_fact
         }
-        if len(answers) != 1:
+        if len(attested_values) != 1:
             return Answer.CANNOT_TELL
-        return Answer.ELIGIBLE if answers == {True} else Answer.NOT_ELIGIBLE
+        return Answer.ELIGIBLE if attested_values == {True} else Answer.NOT_ELIGIBLE
 
     def list_proof_of_past_awards(self, requirement: Holding) -> tuple[str, ...]:
         """Describe the recorded honours and ratings that meet a requirement on past awards; empty if it is not met."""
@@ -125,7 +135,9 @@ class ClaimFacts:
         window_years = requirement.within  # 0 means any time
         last_year = self.claim.year - min_age_years
         first_year = self.claim.year - window_years + 1 if window_years else 0
-        years = sorted(year for year in {*self.honours, *self.ratings} if first_year <= year <= last_year)
+        years = sorted(
+            year for year in {*self.honours_by_year, *self.ratings_by_year} if first_year <= year <= last_year
+        )
         honours = self._list_distinct_honours(years)
 
         required_honours = (honour for honour in honours if honour.award_id == requirement.award_id)
@@ -139,7 +151,7 @@ class ClaimFacts:
             further_proof = [describe_honour(honour) for honour in honours if honour.award_id == code]
             for year in years:
                 further_proof += [
-                    describe_rating(rating) for rating in self.ratings.get(year, ()) if rating.level == code
+                    describe_rating(rating) for rating in self.ratings_by_year.get(year, ()) if rating.level == code
                 ]
             if not further_proof:
                 return ()
@@ -150,7 +162,7 @@ class ClaimFacts:
         """List these years' honours from other nominations. An award that was entered by hand as well counts once."""
         honours_by_key = {}
         for year in years:
-            for honour in self.honours.get(year, ()):
+            for honour in self.honours_by_year.get(year, ()):
                 if self.is_other_nomination(honour.nomination_id):
                     honours_by_key[honour.award_id, year, honour.kind, honour.achievement_id] = honour
         return list(honours_by_key.values())
@@ -174,7 +186,7 @@ class ClaimFacts:
             initiative
             for initiative in self.record.initiatives
             if (not self.claim.initiatives or build_initiative_key(initiative) in claimed_keys)
-            and initiative.id not in self.spent
+            and initiative.id not in self.used_initiative_ids
             and initiative.recognised_on <= self.judged_on
             and self._is_clear_of_discipline(initiative.recognised_on)
         ]
@@ -272,13 +284,16 @@ def describe_rating(rating: Rating) -> str:
 _IMPORT_MARK = " [imported #"
 
 
-def mark_each_import_once(used: Iterable[str]) -> list[str]:
+def mark_each_import_once(proof: Iterable[str]) -> list[str]:
     """Shorten fact descriptions: of consecutive facts from one import, only the last names the import."""
-    descriptions = []
-    for _, group in groupby(used, lambda fact: fact.partition(_IMPORT_MARK)[2]):
-        *earlier_facts, last_fact = group
-        descriptions += [*(fact.partition(_IMPORT_MARK)[0] for fact in earlier_facts), last_fact]
-    return descriptions
+    short_descriptions = []
+    for _, group in groupby(proof, lambda description: description.partition(_IMPORT_MARK)[2]):
+        *earlier_descriptions, last_description = group
+        short_descriptions += [
+            *(description.partition(_IMPORT_MARK)[0] for description in earlier_descriptions),
+            last_description,
+        ]
+    return short_descriptions
 
 
 def describe_import(fact: Honour | Rating | Initiative) -> str:
@@ -306,8 +321,8 @@ def _group_by_year(facts: Iterable[F]) -> dict[int, list[F]]:
     return facts_by_year
 
 
-def build_boolean_result(is_met: bool, facts: tuple[tuple[str, str], ...]) -> RuleResult:
-    return RuleResult(Answer.ELIGIBLE if is_met else Answer.NOT_ELIGIBLE, facts=facts)
+def build_boolean_result(is_met: bool, params: tuple[tuple[str, str], ...]) -> RuleResult:
+    return RuleResult(Answer.ELIGIBLE if is_met else Answer.NOT_ELIGIBLE, params=params)
 
 
 def list_discipline_remedies(answer: Answer, year: int) -> tuple[str, ...]:
@@ -317,12 +332,12 @@ def list_discipline_remedies(answer: Answer, year: int) -> tuple[str, ...]:
     return (f"discipline:{year}",) if answer is Answer.NOT_ELIGIBLE else ()
 
 
-def reject_as_already_rewarded(rewards: list[Honour], rewarded_fact: tuple[str, str], *remedies: str) -> RuleResult:
+def reject_as_already_rewarded(rewards: list[Honour], rewarded_param: tuple[str, str], *remedies: str) -> RuleResult:
     award_ids = sorted({honour.award_id for honour in rewards})
     cancellations = sorted({f"cancellation:{honour.award_id}:{honour.year}" for honour in rewards})
     proof = tuple(sorted(describe_honour(honour) for honour in rewards))
-    facts = (rewarded_fact, ("awards", ", ".join(award_ids)))
-    return RuleResult(Answer.NOT_ELIGIBLE, proof, (*remedies, *cancellations), facts)
+    params = (rewarded_param, ("awards", ", ".join(award_ids)))
+    return RuleResult(Answer.NOT_ELIGIBLE, proof=proof, remedies=(*remedies, *cancellations), params=params)
 
 
 def join_years(years: Iterable[int]) -> str:

@@ -35,50 +35,51 @@ RATING_LEVELS = frozenset(level.value for level in RatingLevel)
 
 
 def _judge_rating_condition(claim_facts: ClaimFacts, condition: Condition, year: int) -> RuleResult:
-    ratings = claim_facts.ratings.get(year, [])
+    """Judge whether the year's rating is one of the levels in ``any_of``."""
+    ratings = claim_facts.ratings_by_year.get(year, [])
     proof = tuple(map(describe_rating, ratings))
     accepted_ratings = [rating for rating in ratings if rating.level in condition.any_of]
     if accepted_ratings and len(accepted_ratings) == len(ratings):
-        return RuleResult(Answer.ELIGIBLE, proof)
+        return RuleResult(Answer.ELIGIBLE, proof=proof)
     if accepted_ratings:  # two ratings contradict each other until one is struck
-        return RuleResult(Answer.CANNOT_TELL, proof, (f"rating:{year}",))
+        return RuleResult(Answer.CANNOT_TELL, proof=proof, remedies=(f"rating:{year}",))
 
     # There is one official rating a year, so a rating once given is final.
     answer = Answer.NOT_ELIGIBLE if ratings else claim_facts.judge_missing_fact(year)
-    return RuleResult(answer, proof, (f"rating:{year}",))
+    return RuleResult(answer, proof=proof, remedies=(f"rating:{year}",))
 
 
 def _judge_honour_condition(claim_facts: ClaimFacts, condition: Condition, year: int) -> RuleResult:
-    honours = [honour for honour in claim_facts.honours.get(year, ()) if honour.award_id in condition.any_of]
+    honours = [honour for honour in claim_facts.honours_by_year.get(year, ()) if honour.award_id in condition.any_of]
     if honours:
-        return RuleResult(Answer.ELIGIBLE, tuple(describe_honour(honour) for honour in honours))
+        return RuleResult(Answer.ELIGIBLE, proof=tuple(describe_honour(honour) for honour in honours))
     remedies = tuple(f"honour:{code}:{year}" for code in condition.any_of if code not in RATING_LEVELS)
-    return RuleResult(claim_facts.judge_missing_fact(year), (), remedies)
+    return RuleResult(claim_facts.judge_missing_fact(year), remedies=remedies)
 
 
 def _judge_rating_or_honour(claim_facts: ClaimFacts, condition: Condition, year: int) -> RuleResult:
     rating_result = _judge_rating_condition(claim_facts, condition, year)
     honour_result = _judge_honour_condition(claim_facts, condition, year)
     answer = combine_answers_with_or((rating_result.answer, honour_result.answer))
-    proof = rating_result.used + honour_result.used
-    facts = (
+    proof = rating_result.proof + honour_result.proof
+    params = (
         ("levels", ", ".join([code for code in condition.any_of if code in RATING_LEVELS])),
         ("awards", ", ".join([code for code in condition.any_of if code not in RATING_LEVELS])),
     )
     if answer is Answer.ELIGIBLE:
-        return RuleResult(answer, proof, (), facts)
-    return RuleResult(answer, proof, rating_result.would_change + honour_result.would_change, facts)
+        return RuleResult(answer, proof=proof, params=params)
+    return RuleResult(answer, proof=proof, remedies=rating_result.remedies + honour_result.remedies, params=params)
 
 
 def _judge_minimum_ratio_condition(claim_facts: ClaimFacts, condition: Condition, year: int) -> RuleResult:
-    name = condition.any_of[0]
-    ratios = [share.value for share in claim_facts.shares.get(year, ()) if share.what == name]
-    proof = tuple(f"share {year}: {name} {ratio}" for ratio in ratios)
-    facts = (("at_least", str(condition.at_least or "")),)
+    share_name = condition.any_of[0]
+    ratios = [share.value for share in claim_facts.shares_by_year.get(year, ()) if share.what == share_name]
+    proof = tuple(f"share {year}: {share_name} {ratio}" for ratio in ratios)
+    params = (("at_least", str(condition.at_least or "")),)
     if any(_is_ratio_at_least(ratio, condition.at_least) for ratio in ratios):
-        return RuleResult(Answer.ELIGIBLE, proof, (), facts)
+        return RuleResult(Answer.ELIGIBLE, proof=proof, params=params)
     answer = Answer.NOT_ELIGIBLE if ratios else claim_facts.judge_missing_declaration(year)
-    return RuleResult(answer, proof, (f"share:{name}:{year}",), facts)
+    return RuleResult(answer, proof=proof, remedies=(f"share:{share_name}:{year}",), params=params)
 
 
 def _is_ratio_at_least(value: Ratio, minimum: Ratio | None) -> bool:
@@ -87,22 +88,22 @@ def _is_ratio_at_least(value: Ratio, minimum: Ratio | None) -> bool:
 
 def _judge_member_honours(claim_facts: ClaimFacts, condition: Condition, year: int) -> RuleResult:
     counts_by_award_id: dict[str, int] = {}
-    for member_honours in claim_facts.member_honours.get(year, ()):
+    for member_honours in claim_facts.member_honours_by_year.get(year, ()):
         if member_honours.award_id in condition.any_of:
             counts_by_award_id[member_honours.award_id] = max(
                 member_honours.count, counts_by_award_id.get(member_honours.award_id, 0)
             )
 
     proof = tuple(f"member_honours {year}: {award_id} {count}" for award_id, count in counts_by_award_id.items())
-    facts = (("count", str(condition.count)),)
+    params = (("count", str(condition.count)),)
     if max(counts_by_award_id.values(), default=0) >= condition.count:
-        return RuleResult(Answer.ELIGIBLE, proof, (), facts)
+        return RuleResult(Answer.ELIGIBLE, proof=proof, params=params)
 
     # One member may hold several awards, so the total is only an upper bound.
     is_possible = sum(counts_by_award_id.values()) >= condition.count
     remedies = tuple(f"member_honours:{award_id}:{year}" for award_id in condition.any_of)
     answer = Answer.CANNOT_TELL if is_possible else claim_facts.judge_missing_fact(year)
-    return RuleResult(answer, proof, remedies, facts)
+    return RuleResult(answer, proof=proof, remedies=remedies, params=params)
 
 
 def _judge_no_discipline(claim_facts: ClaimFacts, condition: Condition, year: int) -> RuleResult:
@@ -113,20 +114,23 @@ def _judge_no_discipline(claim_facts: ClaimFacts, condition: Condition, year: in
     ]
     if disciplines:
         proof = tuple(describe_discipline(discipline) for discipline in disciplines)
-        return RuleResult(Answer.NOT_ELIGIBLE, proof, (f"discipline:{year}",))
+        return RuleResult(Answer.NOT_ELIGIBLE, proof=proof, remedies=(f"discipline:{year}",))
     if year in claim_facts.known_years:
         return RuleResult(Answer.ELIGIBLE)
-    return RuleResult(Answer.CANNOT_TELL, (), (f"known_year:{year}",))
+    return RuleResult(Answer.CANNOT_TELL, remedies=(f"known_year:{year}",))
 
 
 def _judge_attestation(claim_facts: ClaimFacts, condition: Condition, year: int) -> RuleResult:
-    """Judge a condition that a document must confirm for the year, unless past awards already prove it."""
+    """Judge a condition that a document must confirm for the year, unless past awards already prove it.
+
+    ``held`` lists the past awards that would prove it, and ``formerly`` the former names of the attested fact.
+    """
     attested_fact = condition.any_of[0]
-    if past_awards := next(filter(None, map(claim_facts.list_proof_of_past_awards, condition.held)), None):
-        return RuleResult(Answer.ELIGIBLE, past_awards, code="attested.held")
+    if past_award_proof := next(filter(None, map(claim_facts.list_proof_of_past_awards, condition.held)), None):
+        return RuleResult(Answer.ELIGIBLE, proof=past_award_proof, code="attested.held")
 
     # Under a former name the condition may have been stricter, so a denial under that name is ignored.
-    year_attestations = claim_facts.attestations.get(year, ())
+    year_attestations = claim_facts.attestations_by_year.get(year, ())
     attestations = [
         attestation
         for attestation in year_attestations
@@ -141,44 +145,51 @@ def _judge_attestation(claim_facts: ClaimFacts, condition: Condition, year: int)
     is_proven = any(attestation.holds and attestation.evidence for attestation in attestations)
     is_denied = any(not attestation.holds for attestation in attestations)
     if is_proven and is_denied:
-        return RuleResult(Answer.CANNOT_TELL, proof, remedies)
+        return RuleResult(Answer.CANNOT_TELL, proof=proof, remedies=remedies)
     if is_proven:
-        return RuleResult(Answer.ELIGIBLE, proof)
+        return RuleResult(Answer.ELIGIBLE, proof=proof)
     return RuleResult(
-        Answer.NOT_ELIGIBLE if is_denied else claim_facts.judge_missing_declaration(year), proof, remedies
+        Answer.NOT_ELIGIBLE if is_denied else claim_facts.judge_missing_declaration(year),
+        proof=proof,
+        remedies=remedies,
     )
 
 
-def _judge_each_year(rule: YearRule, claim_facts: ClaimFacts, condition: Condition) -> RuleResult:
+def _judge_each_year(judge_year: YearRule, claim_facts: ClaimFacts, condition: Condition) -> RuleResult:
     """Apply a rule to every year of the condition's period. A year under discipline fails."""
     years = claim_facts.list_years_up_to_award_year(condition.years)
-    results = [_judge_year_rule_and_discipline(rule, claim_facts, condition, year) for year in years]
+    results = [_judge_year_rule_and_discipline(judge_year, claim_facts, condition, year) for year in years]
     answer = combine_answers_with_and([result.answer for result in results])
-    facts = (("years", join_years(years)), ("accepted", ", ".join(condition.any_of)), *results[-1].facts)
-    proof = tuple(sorted([description for result in results for description in result.used]))
+    params = (("years", join_years(years)), ("accepted", ", ".join(condition.any_of)), *results[-1].params)
+    proof = tuple(sorted([description for result in results for description in result.proof]))
     if answer is Answer.ELIGIBLE:
-        return RuleResult(answer=answer, used=proof, would_change=(), facts=facts, code=results[-1].code)
+        return RuleResult(answer=answer, proof=proof, params=params, code=results[-1].code)
 
-    facts += (
+    params += (
         ("failing", _join_years_with_answer(Answer.NOT_ELIGIBLE, years, results)),
         ("unknown", _join_years_with_answer(Answer.CANNOT_TELL, years, results)),
     )
-    remedies = tuple(code for result in results for code in result.would_change)
-    return RuleResult(answer, proof, remedies, facts)
+    remedies = tuple(code for result in results for code in result.remedies)
+    return RuleResult(answer, proof=proof, remedies=remedies, params=params)
 
 
 def _judge_year_rule_and_discipline(
-    rule: YearRule, claim_facts: ClaimFacts, condition: Condition, year: int
+    judge_year: YearRule, claim_facts: ClaimFacts, condition: Condition, year: int
 ) -> RuleResult:
-    result = rule(claim_facts, condition, year)
+    result = judge_year(claim_facts, condition, year)
     discipline_answer = claim_facts.judge_year_under_discipline(year)
-    if discipline_answer is Answer.ELIGIBLE or rule is _judge_no_discipline:
+    if discipline_answer is Answer.ELIGIBLE or judge_year is _judge_no_discipline:
         return result
-    proof = result.used + tuple(
+    proof = result.proof + tuple(
         describe_discipline(discipline) for discipline in claim_facts.list_disciplines_in_year(year)
     )
-    remedies = (*list_discipline_remedies(discipline_answer, year), *result.would_change)
-    return RuleResult(combine_answers_with_and((result.answer, discipline_answer)), proof, remedies, result.facts)
+    remedies = (*list_discipline_remedies(discipline_answer, year), *result.remedies)
+    return RuleResult(
+        combine_answers_with_and((result.answer, discipline_answer)),
+        proof=proof,
+        remedies=remedies,
+        params=result.params,
+    )
 
 
 def _list_fitting_initiatives(claim_facts: ClaimFacts, condition: Condition) -> list[Initiative]:
@@ -207,8 +218,8 @@ def choose_initiatives(claim_facts: ClaimFacts, ground_id: str) -> tuple[str, ..
     if not rulebook.general_rule(GeneralRuleId.INITIATIVE_ONCE):
         return ()
 
-    uses = claim_facts.record.initiative_uses or ()
-    shared_ids = {use.initiative_id for use in uses if claim_facts.is_other_nomination(use.nomination_id)}
+    initiative_uses = claim_facts.record.initiative_uses or ()
+    shared_ids = {use.initiative_id for use in initiative_uses if claim_facts.is_other_nomination(use.nomination_id)}
     chosen_ids: list[str] = []
 
     def rank(initiative: Initiative) -> tuple[object, ...]:
@@ -236,41 +247,43 @@ def _judge_initiative_condition(claim_facts: ClaimFacts, condition: Condition) -
             for initiative in initiatives
         )
     )
-    facts = (
+    params = (
         ("years", join_years(years)),
         ("accepted", ", ".join(condition.any_of)),
         ("found", str(len(initiatives))),
         ("count", str(condition.count)),
     )
     if len(initiatives) >= condition.count:
-        return RuleResult(Answer.ELIGIBLE, proof, (), facts)
+        return RuleResult(Answer.ELIGIBLE, proof=proof, params=params)
 
     are_years_complete = all(year in claim_facts.known_years for year in years)
     answer = Answer.NOT_ELIGIBLE if are_years_complete else Answer.CANNOT_TELL
-    return RuleResult(answer, proof, tuple(f"initiative:{scope}" for scope in condition.any_of), facts)
+    return RuleResult(
+        answer, proof=proof, remedies=tuple(f"initiative:{scope}" for scope in condition.any_of), params=params
+    )
 
 
 def _judge_leads_bloc(claim_facts: ClaimFacts, condition: Condition) -> RuleResult:
     year = claim_facts.claim.year
-    leads = claim_facts.claim.leads_bloc
-    facts = (("year", str(year)),)
-    if leads is None:
-        return RuleResult(Answer.CANNOT_TELL, (), (f"scores:{year}",), facts)
-    used = (f"scores {year}: {'leads' if leads else 'does not lead'} the bloc",)
-    if leads:
-        return RuleResult(Answer.ELIGIBLE, used, (), facts)
-    return RuleResult(Answer.NOT_ELIGIBLE, used, (f"scores:{year}",), facts)
+    leads_bloc = claim_facts.claim.leads_bloc
+    params = (("year", str(year)),)
+    if leads_bloc is None:
+        return RuleResult(Answer.CANNOT_TELL, remedies=(f"scores:{year}",), params=params)
+    proof = (f"scores {year}: {'leads' if leads_bloc else 'does not lead'} the bloc",)
+    if leads_bloc:
+        return RuleResult(Answer.ELIGIBLE, proof=proof, params=params)
+    return RuleResult(Answer.NOT_ELIGIBLE, proof=proof, remedies=(f"scores:{year}",), params=params)
 
 
 def _judge_movement_duration(claim_facts: ClaimFacts, condition: Condition) -> RuleResult:
     duration_years = claim_facts.claim.movement_years
-    facts = (("count", str(condition.count)), ("lasted", "" if duration_years is None else str(duration_years)))
+    params = (("count", str(condition.count)), ("lasted", "" if duration_years is None else str(duration_years)))
     if duration_years is None:
-        return RuleResult(Answer.CANNOT_TELL, (), ("movement_years",), facts)
+        return RuleResult(Answer.CANNOT_TELL, remedies=("movement_years",), params=params)
     proof = (f"movement: {duration_years} years",)
     if duration_years >= condition.count:
-        return RuleResult(Answer.ELIGIBLE, proof, (), facts)
-    return RuleResult(Answer.NOT_ELIGIBLE, proof, ("movement_years",), facts)
+        return RuleResult(Answer.ELIGIBLE, proof=proof, params=params)
+    return RuleResult(Answer.NOT_ELIGIBLE, proof=proof, remedies=("movement_years",), params=params)
 
 
 def _judge_never_held(claim_facts: ClaimFacts, _: Condition) -> RuleResult:
@@ -280,25 +293,27 @@ def _judge_never_held(claim_facts: ClaimFacts, _: Condition) -> RuleResult:
     if claim.passed_cases:
         return RuleResult(Answer.NOT_ELIGIBLE, code="never_held.passed")
     if claim.is_held_by_namesake:
-        return RuleResult(Answer.CANNOT_TELL, (), (NAMESAKE,), code="never_held.namesake")
+        return RuleResult(Answer.CANNOT_TELL, remedies=(NAMESAKE,), code="never_held.namesake")
     return RuleResult(Answer.CANNOT_TELL if claim.open_cases else Answer.ELIGIBLE)
 
 
 def _judge_not_posthumous(claim_facts: ClaimFacts, _: Condition) -> RuleResult:
-    return build_boolean_result(not claim_facts.claim.is_posthumous, ())
+    return build_boolean_result(not claim_facts.claim.is_posthumous, params=())
 
 
 def _judge_foreigner(claim_facts: ClaimFacts, _: Condition) -> RuleResult:
     is_foreigner = claim_facts.claim.is_foreigner
-    return RuleResult(Answer.CANNOT_TELL) if is_foreigner is None else build_boolean_result(is_foreigner, ())
+    return RuleResult(Answer.CANNOT_TELL) if is_foreigner is None else build_boolean_result(is_foreigner, params=())
 
 
 def _judge_never_disciplined(claim_facts: ClaimFacts, _: Condition) -> RuleResult:
     if own_disciplines := [discipline for discipline in claim_facts.record.disciplines if not discipline.of_member]:
-        return RuleResult(Answer.NOT_ELIGIBLE, tuple(sorted(map(describe_discipline, own_disciplines))))
+        return RuleResult(Answer.NOT_ELIGIBLE, proof=tuple(sorted(map(describe_discipline, own_disciplines))))
     year = claim_facts.claim.year
     answer = claim_facts.judge_by_attestations(NEVER_DISCIPLINED, year)
-    return RuleResult(answer, (), () if answer is Answer.ELIGIBLE else (f"attestation:{NEVER_DISCIPLINED}:{year}",))
+    return RuleResult(
+        answer, remedies=() if answer is Answer.ELIGIBLE else (f"attestation:{NEVER_DISCIPLINED}:{year}",)
+    )
 
 
 def _join_years_with_answer(answer: Answer, years: range, results: list[RuleResult]) -> str:

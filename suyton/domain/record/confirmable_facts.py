@@ -93,10 +93,8 @@ class OpenConditions:
             if finding.answer is Answer.CANNOT_TELL:
                 needed_codes += finding.would_change
 
-        live_standings = {FactStanding.DECLARED, FactStanding.CONFIRMED}
-        recorded_codes = {
-            build_fact_code(fact.content) for fact in self.record_facts if fact.standing in live_standings
-        }
+        live_statuses = {FactStanding.DECLARED, FactStanding.CONFIRMED}
+        recorded_codes = {build_fact_code(fact.content) for fact in self.record_facts if fact.standing in live_statuses}
         unrecorded_codes = [code for code in dict.fromkeys(needed_codes) if code not in recorded_codes]
         return [code for code in unrecorded_codes if parse_needed_fact_code(code)[0] in _EXPECTED_VALUES]
 
@@ -126,7 +124,7 @@ class OpenConditions:
         if has_unconfirmed_obstacle(self.record_facts):
             return {}
 
-        facts = {}
+        facts_by_key = {}
         for fact in self.declared_facts.values():
             needs_a_look = (
                 _lacks_evidence(fact)
@@ -135,17 +133,17 @@ class OpenConditions:
                 or is_disputed(fact, self.record_facts)
             )
             if not needs_a_look:
-                facts[fact.id] = fact.content
+                facts_by_key[fact.id] = fact.content
 
-        answer = self.judge_with_facts(facts.values()).answer if facts else Answer.CANNOT_TELL
+        answer = self.judge_with_facts(facts_by_key.values()).answer if facts_by_key else Answer.CANNOT_TELL
         if answer is Answer.NOT_ELIGIBLE:
             return {}
 
         if answer is Answer.CANNOT_TELL and self.evidence_for_new_facts:
             for code in self.missing_codes:
                 if parse_needed_fact_code(code)[0] == FactKind.ATTESTATION:
-                    facts[code] = _parse_missing_fact(code, value="")
-        return facts
+                    facts_by_key[code] = _parse_missing_fact(code, value="")
+        return facts_by_key
 
     def _is_unknown_attestation(self, fact: Fact) -> bool:
         if not isinstance(fact, Attestation) or fact.what in {AFTER_DISCIPLINE, ANOTHER_ACHIEVEMENT, NEVER_DISCIPLINED}:
@@ -181,15 +179,15 @@ def _lacks_evidence(fact: RecordedFact) -> bool:
 
 
 def _parse_missing_fact(code: str, value: str) -> Fact:
-    kind, parts = parse_needed_fact_code(code)
-    year = int(parts["year"])
+    kind, code_parts = parse_needed_fact_code(code)
+    year = int(code_parts["year"])
     match kind:
         case FactKind.ATTESTATION if value in {"", "yes"}:
-            return Attestation(year, parts["what"])
+            return Attestation(year, code_parts["what"])
         case FactKind.RATING:
             return Rating(year, RatingLevel(value))
         case FactKind.SHARE:
-            return Share(year, parts["what"], parse_share(value))
+            return Share(year, code_parts["what"], parse_share(value))
         case FactKind.MEMBER_HONOURS:
-            return MemberHonours(year, parts["what"], int(value))
+            return MemberHonours(year, code_parts["what"], int(value))
     raise ValueError(value)

@@ -56,7 +56,8 @@ def has_unconfirmed_obstacle(facts: Iterable[RecordedFact]) -> bool:
 
 
 def build_record_as_if_confirmed(subject: Subject, facts: Iterable[RecordedFact]) -> SubjectRecord:
-    return build_subject_record(subject, (replace(fact, standing=FactStanding.CONFIRMED) for fact in facts), (), {})
+    confirmed_facts = (replace(fact, standing=FactStanding.CONFIRMED) for fact in facts)
+    return build_subject_record(subject, confirmed_facts, known_years=(), nomination_ids_by_initiative_id={})
 
 
 def build_assumed_facts(subject: Subject, contents: Iterable[Fact]) -> list[RecordedFact]:

@@ -28,9 +28,9 @@ def findings_reveal_discipline(findings_json: str) -> bool:
 
 
 def entry_reveals_discipline(entry: Entry) -> bool:
-    facts = entry.facts
+    details = entry.facts
     return (
-        facts.get("fact_kind") == FactKind.DISCIPLINE
-        or codes_reveal_discipline(facts.get("open_questions", "").split(", "))
-        or (UNMET_CONDITIONS_FACT in facts and findings_reveal_discipline(facts[UNMET_CONDITIONS_FACT]))
+        details.get("fact_kind") == FactKind.DISCIPLINE
+        or codes_reveal_discipline(details.get("open_questions", "").split(", "))
+        or (UNMET_CONDITIONS_FACT in details and findings_reveal_discipline(details[UNMET_CONDITIONS_FACT]))
     )

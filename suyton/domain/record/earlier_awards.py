@@ -72,13 +72,13 @@ _PURPOSE_AFTER_BODY = re.compile(
 def find_body(text: str) -> str:
     """Extract the awarding body's name from a text, dropping any words that say what the award was for."""
     text = re.sub(r"(?i)^(c[ủu]a|do) ", "", trim(text))
-    if not (purpose := _PURPOSE_AFTER_BODY.search(text)):
+    if not (purpose_match := _PURPOSE_AFTER_BODY.search(text)):
         return text
     tails = (
         text[separator.end() :] for separator in re.finditer(r"(?i)\b(của|do) |[,;] | [-–] ", text[:MAX_PHRASE_LENGTH])
     )
     body_tail = next((tail for tail in tails if tail[:1].isupper() or is_body_name(tail)), "")
-    return trim(text[: purpose.start()]) or (body_tail and find_body(body_tail))
+    return trim(text[: purpose_match.start()]) or (body_tail and find_body(body_tail))
 
 
 @lru_cache(4096)
@@ -111,8 +111,8 @@ def find_award_name(text: str) -> str:
     if text[:start].endswith(("“", '"')):
         name = _cut_at_closing_quote(name)
 
-    body = _find_body_before_award(text[:start])
-    return trim(name) + (BODY_MARK + body if body and depends_on_body(name) else "")
+    body_name = _find_body_before_award(text[:start])
+    return trim(name) + (BODY_MARK + body_name if body_name and depends_on_body(name) else "")
 
 
 def _is_body_or_unit(text: str) -> bool:
@@ -134,55 +134,59 @@ def _find_body_before_award(text: str) -> str:
     match = re.search(r"(?i)(?:.*\b(được|do) |^)(.+?) (?:xét |trao )?(?:tặng|công nhận)\b", text)
     if match:
         passive_word = match[1]
-        body = match[2]
-        if passive_word and body[0].isupper():
-            is_verb = match_start("đề nghị|xét|truy|trao|khen|phong|tặng|công nhận", normalize_award_phrase(body))
+        body_name = match[2]
+        if passive_word and body_name[0].isupper():
+            is_verb = match_start("đề nghị|xét|truy|trao|khen|phong|tặng|công nhận", normalize_award_phrase(body_name))
             if not is_verb:
-                return body
-        if is_body_name(body):
-            return body
+                return body_name
+        if is_body_name(body_name):
+            return body_name
     return trim(text) if is_body_name(text) else ""
 
 
 def strip_lead_in(text: str) -> str:
     """Remove known words such as “Được tặng danh hiệu” before an award's name; otherwise return the text unchanged."""
-    words = normalize_award_phrase(text)
-    name = find_award_name(text)
-    rest = strip_start(r"((đã|được|đạt|tặng|thưởng|nhận|công nhận|danh hiệu( thi đua)?|0?1|[a-d])\b ?)*", words)
-    return name if name and (match_start(ANY_AWARD, rest) or is_body_name(text)) else text
+    phrase = normalize_award_phrase(text)
+    award_name = find_award_name(text)
+    phrase_after_lead_in = strip_start(
+        r"((đã|được|đạt|tặng|thưởng|nhận|công nhận|danh hiệu( thi đua)?|0?1|[a-d])\b ?)*", phrase
+    )
+    return award_name if award_name and (match_start(ANY_AWARD, phrase_after_lead_in) or is_body_name(text)) else text
 
 
 def count_awards(text: str) -> int:
     return len(find_all(ANY_AWARD, normalize_award_phrase(text)))
 
 
-def _find_body_words(words: str) -> str:
+def _find_body_words(phrase: str) -> str:
     """Extract the awarding body from a normalized phrase, such as “Bộ Y tế” from “đột xuất của Bộ Y tế”."""
-    words = strip_start(_BEFORE_BODY, words)
-    if not (end_matches := find_all(_AFTER_BODY, words)):
-        return words
+    phrase = strip_start(_BEFORE_BODY, phrase)
+    if not (end_matches := find_all(_AFTER_BODY, phrase)):
+        return phrase
     if end_matches[0].start():
-        return words[: end_matches[0].start()].strip()
-    if prepositions := find_all("của|do|cấp (?=bộ|huyện|trung ương)", words):
-        return _find_body_words(words[prepositions[-1].end() :].strip())
-    remaining_words = strip_start("đột xuất|chuyên đề|công trạng", words)
-    return _find_body_words(remaining_words) if remaining_words != words and _is_body_or_unit(remaining_words) else ""
+        return phrase[: end_matches[0].start()].strip()
+    if prepositions := find_all("của|do|cấp (?=bộ|huyện|trung ương)", phrase):
+        return _find_body_words(phrase[prepositions[-1].end() :].strip())
+    remaining_phrase = strip_start("đột xuất|chuyên đề|công trạng", phrase)
+    return (
+        _find_body_words(remaining_phrase) if remaining_phrase != phrase and _is_body_or_unit(remaining_phrase) else ""
+    )
 
 
 class AwardReader:
-    """Parses award names in a province's spreadsheets. ``names`` include those of the provinces merged into it."""
+    """Parses award names in a province's spreadsheets. Its names include those of the provinces merged into it."""
 
-    def __init__(self, names: Iterable[str], award_ids: Collection[str]) -> None:
-        names_pattern = "|".join(map(normalize_award_phrase, names))
+    def __init__(self, province_names: Iterable[str], award_ids: Collection[str]) -> None:
+        names_pattern = "|".join(map(normalize_award_phrase, province_names))
         is_city = bool(find_all("thành phố", names_pattern))
         self._own_province_pattern = (
             rf"(ủy ban nhân dân )?(cấp )?(tỉnh|{'thành phố|' if is_city else ''}{names_pattern})( cũ)?"
         )
         self._award_ids = award_ids
 
-    def classify_body(self, body: str) -> AwardingBody:
+    def classify_body(self, body_name: str) -> AwardingBody:
         """Classify the words after an award's name, a deciding body, or the symbol in a decision's number."""
-        words = _find_body_words(normalize_award_phrase(body))
+        phrase = _find_body_words(normalize_award_phrase(body_name))
         patterns = {
             AwardingBody.UNNAMED: r"(ủy ban nhân dân|ub)?( (chủ tịch|kt|hc|thi đua khen thưởng))?",
             AwardingBody.THIS_PROVINCE: self._own_province_pattern,
@@ -190,7 +194,7 @@ class AwardReader:
             AwardingBody.GRASSROOTS: r"cơ sở",
         }
         return next(
-            (awarding_body for awarding_body, pattern in patterns.items() if match_whole(pattern, words)),
+            (awarding_body for awarding_body, pattern in patterns.items() if match_whole(pattern, phrase)),
             AwardingBody.OTHER,
         )
 
@@ -199,45 +203,52 @@ class AwardReader:
 
         In ``text``, `BODY_MARK` precedes each awarding body.
         """
-        name, *bodies = text.split(BODY_MARK)
-        words = normalize_award_phrase(name)
-        if count_awards(text) != 1 or not match_start(ANY_AWARD, words):
-            is_title = not count_awards(text) and find_all(_PRAISE, words) and len(words.split()) > 2
+        award_name, *body_names = text.split(BODY_MARK)
+        phrase = normalize_award_phrase(award_name)
+        if count_awards(text) != 1 or not match_start(ANY_AWARD, phrase):
+            is_title = not count_awards(text) and find_all(_PRAISE, phrase) and len(phrase.split()) > 2
             return Guessed(text) if is_title else NotUnderstood()
 
-        if family := find_key_by_start(_FAMILIES, words):
-            bodies.insert(0, strip_start(_FAMILIES[family], words))
-            reading = self._read_by_body(family, bodies)
-            if isinstance(reading, NotUnderstood) and self._is_clearly_from_other_body(bodies):
+        if award_family := find_key_by_start(_FAMILIES, phrase):
+            body_names.insert(0, strip_start(_FAMILIES[award_family], phrase))
+            reading = self._read_by_body(award_family, body_names)
+            if isinstance(reading, NotUnderstood) and self._is_clearly_from_other_body(body_names):
                 return Guessed(text)
-            has_motto = family == "medal" and match_start("vì", bodies[0])  # “Vì sức khỏe nhân dân” is a ministry's
-            if has_motto and isinstance(reading, Guessed) and not find_all(self._own_province_pattern, bodies[0]):
+            has_motto = award_family == "medal" and match_start(
+                "vì", body_names[0]
+            )  # “Vì sức khỏe nhân dân” is a ministry's
+            if has_motto and isinstance(reading, Guessed) and not find_all(self._own_province_pattern, body_names[0]):
                 return Guessed(text)
         else:
-            award_id = guess_award(name)
+            award_id = guess_award(award_name)
             # The name of a State order or of a district's award says more than an id would.
-            if award_id not in self._award_ids or award_id == "state_order" or find_all(_OF_A_DISTRICT, words):
+            if award_id not in self._award_ids or award_id == "state_order" or find_all(_OF_A_DISTRICT, phrase):
                 return Guessed(text)
-            has_more_words = strip_start(ANY_AWARD, words) and award_id != "letter_of_praise"
+            has_more_words = strip_start(ANY_AWARD, phrase) and award_id != "letter_of_praise"
             reading = Guessed(award_id) if has_more_words else Read(award_id)
 
         if isinstance(reading, Read | Guessed) and reading.value not in self._award_ids:
             return NotUnderstood()
-        lacks_accents = name.isascii() and not name.isupper()
+        lacks_accents = award_name.isascii() and not award_name.isupper()
         return Guessed(reading.value) if lacks_accents and isinstance(reading, Read) else reading
 
-    def _is_clearly_from_other_body(self, bodies: list[str]) -> bool:
-        is_known = any(match_start(_PLAINLY_OTHER, _find_body_words(normalize_award_phrase(body))) for body in bodies)
-        return is_known and set(map(self.classify_body, bodies)) <= {AwardingBody.OTHER, AwardingBody.UNNAMED}
+    def _is_clearly_from_other_body(self, body_names: list[str]) -> bool:
+        is_known = any(
+            match_start(_PLAINLY_OTHER, _find_body_words(normalize_award_phrase(body_name))) for body_name in body_names
+        )
+        return is_known and set(map(self.classify_body, body_names)) <= {AwardingBody.OTHER, AwardingBody.UNNAMED}
 
-    def _read_by_body(self, family: str, bodies: list[str]) -> Reading:
+    def _read_by_body(self, family: str, body_names: list[str]) -> Reading:
         """Choose the award of a family, such as the medals, by the body that gave it."""
         named_bodies = [
             awarding_body
-            for awarding_body in map(self.classify_body, bodies)
+            for awarding_body in map(self.classify_body, body_names)
             if awarding_body is not AwardingBody.UNNAMED
         ]
-        if family == "fighter" and self.classify_body(bodies[0]) in {AwardingBody.GRASSROOTS, AwardingBody.GOVERNMENT}:
+        if family == "fighter" and self.classify_body(body_names[0]) in {
+            AwardingBody.GRASSROOTS,
+            AwardingBody.GOVERNMENT,
+        }:
             named_bodies = named_bodies[:1]  # these titles are the same whoever gives them
 
         if not named_bodies:

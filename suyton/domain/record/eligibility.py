@@ -66,9 +66,9 @@ def judge_eligibility(record: SubjectRecord, claim: Claim, rulebook: Rulebook) -
 
 
 def _judge_subject_kind(record: SubjectRecord, award: AwardRule) -> Finding:
-    fits = record.kind in award.subjects
-    facts = (("subject", record.kind.value), ("subjects", ", ".join(kind.value for kind in award.subjects)))
-    return _build_finding("subject", "subject", build_boolean_result(fits, facts), award.citation)
+    is_kind_allowed = record.kind in award.subjects
+    params = (("subject", record.kind.value), ("subjects", ", ".join(kind.value for kind in award.subjects)))
+    return _build_finding("subject", "subject", build_boolean_result(is_kind_allowed, params), award.citation)
 
 
 def _judge_general_rules(claim_facts: ClaimFacts) -> Iterator[Finding]:
@@ -82,8 +82,8 @@ def _judge_general_rules(claim_facts: ClaimFacts) -> Iterator[Finding]:
 def _judge_condition(claim_facts: ClaimFacts, condition: Condition, ground_id: str = "") -> Finding:
     result = MEASURE_JUDGES[condition.measure](claim_facts, condition)
     if result.answer is not Answer.ELIGIBLE and condition.evidence:
-        papers = tuple(f"paper:{kind}" for kind in condition.evidence)
-        result = result._replace(would_change=result.would_change + papers)
+        paper_remedies = tuple(f"paper:{kind}" for kind in condition.evidence)
+        result = result._replace(remedies=result.remedies + paper_remedies)
     return _build_finding(condition.id, condition.measure, result, condition.citation, ground_id)
 
 
@@ -110,18 +110,20 @@ def _judge_ground(claim_facts: ClaimFacts, ground: Ground) -> list[Finding]:
     subject_kind = claim_facts.record.kind
     findings = []
     if kind not in ground.kinds:
-        kinds_fact = ("kinds", ", ".join(allowed_kind.value for allowed_kind in ground.kinds))
-        result = build_boolean_result(False, (("kind", kind.value), kinds_fact))
+        kinds_param = ("kinds", ", ".join(allowed_kind.value for allowed_kind in ground.kinds))
+        result = build_boolean_result(is_met=False, params=(("kind", kind.value), kinds_param))
         findings.append(_build_finding(ground.id, "ground_kind", result, ground.citation, ground.id))
     if subject_kind not in ground.subjects:
-        subjects_fact = ("subjects", ", ".join(allowed_kind.value for allowed_kind in ground.subjects))
-        result = build_boolean_result(False, (("subject", subject_kind.value), subjects_fact))
+        subjects_param = ("subjects", ", ".join(allowed_kind.value for allowed_kind in ground.subjects))
+        result = build_boolean_result(is_met=False, params=(("subject", subject_kind.value), subjects_param))
         findings.append(_build_finding(ground.id, "ground_subject", result, ground.citation, ground.id))
 
     findings += [_judge_condition(claim_facts, condition, ground.id) for condition in ground.conditions]
     findings += _judge_years_used_for_same_award(claim_facts, ground)
     # A ground without conditions still gets a finding, to show that it was checked.
-    return findings or [_build_finding(ground.id, "ground", build_boolean_result(True, ()), ground.citation, ground.id)]
+    return findings or [
+        _build_finding(ground.id, "ground", build_boolean_result(is_met=True, params=()), ground.citation, ground.id)
+    ]
 
 
 def _judge_years_used_for_same_award(claim_facts: ClaimFacts, ground: Ground) -> Iterator[Finding]:
@@ -142,23 +144,23 @@ def _judge_years_used_for_same_award(claim_facts: ClaimFacts, ground: Ground) ->
     if earlier_honours:
         result = RuleResult(
             answer=claim_facts.judge_by_attestations(ANOTHER_ACHIEVEMENT, claim.year),
-            used=tuple(sorted(map(describe_honour, earlier_honours))),
-            would_change=(f"attestation:{ANOTHER_ACHIEVEMENT}:{claim.year}",),
-            facts=(("years", join_years(sorted({honour.year for honour in earlier_honours}))),),
+            proof=tuple(sorted(map(describe_honour, earlier_honours))),
+            remedies=(f"attestation:{ANOTHER_ACHIEVEMENT}:{claim.year}",),
+            params=(("years", join_years(sorted({honour.year for honour in earlier_honours}))),),
         )
         yield _build_finding(rule.id, rule.id, result, rule.citation, ground.id)
 
 
-def _build_no_ground_finding(code: str, award: AwardRule, fact: tuple[str, str]) -> Finding:
-    return _build_finding("ground", code, build_boolean_result(False, (fact,)), award.citation)
+def _build_no_ground_finding(code: str, award: AwardRule, param: tuple[str, str]) -> Finding:
+    return _build_finding("ground", code, build_boolean_result(is_met=False, params=(param,)), award.citation)
 
 
-def _choose_closest_ground(findings_by_ground: dict[str, list[Finding]], answers: dict[str, Answer]) -> str:
+def _choose_closest_ground(findings_by_ground: dict[str, list[Finding]], answers_by_ground: dict[str, Answer]) -> str:
     """Return the standard that is met or is closest to being met; among equals, the first in the rule pack."""
 
     def rank_ground_by_failures(ground_id: str) -> tuple[int, int]:
         failure_count = sum(finding.answer is not Answer.ELIGIBLE for finding in findings_by_ground[ground_id])
-        return _ANSWER_RANKS[answers[ground_id]], failure_count
+        return _ANSWER_RANKS[answers_by_ground[ground_id]], failure_count
 
     return min(findings_by_ground, key=rank_ground_by_failures)
 
@@ -170,18 +172,18 @@ def _build_finding(rule_id: str, code: str, result: RuleResult, citation: Citati
         source=citation.source,
         confirmed=citation.confirmed,
         code=result.code or f"{code}.{result.answer}",
-        facts=result.facts,
-        used=result.used,
-        would_change=result.would_change,
+        facts=result.params,
+        used=result.proof,
+        would_change=result.remedies,
         ground_id=ground_id,
     )
 
 
 def parse_needed_fact_code(code: str) -> tuple[str, dict[str, str]]:
-    """Split ``honour:title:2023`` into its message key ``honour`` and the facts ``what`` and ``year``."""
-    head, *parts = code.split(":")
-    facts = {"year" if part.isdigit() else "what": part for part in parts}
-    return head, facts
+    """Split ``honour:title:2023`` into its message key ``honour`` and the parameters ``what`` and ``year``."""
+    message_key, *parts = code.split(":")
+    params = {"year" if part.isdigit() else "what": part for part in parts}
+    return message_key, params
 
 
 def _judge_open_holds(claim_facts: ClaimFacts) -> RuleResult:
@@ -194,21 +196,21 @@ def _judge_open_holds(claim_facts: ClaimFacts) -> RuleResult:
         if hold.since <= day and (hold.to is None or day < hold.to)
     )
     causes = tuple(dict.fromkeys(cause for _, cause in open_holds))
-    facts = (("day", day.isoformat()), ("causes", ", ".join(causes)))
+    params = (("day", day.isoformat()), ("causes", ", ".join(causes)))
     if not open_holds:
-        return RuleResult(Answer.ELIGIBLE, facts=facts)
+        return RuleResult(Answer.ELIGIBLE, params=params)
 
     proof = tuple(f"hold {cause} since {since}" for since, cause in open_holds)
     remedies = tuple(f"hold_closed:{cause}" for cause in causes)
-    return RuleResult(Answer.NOT_ELIGIBLE, proof, remedies, facts)
+    return RuleResult(Answer.NOT_ELIGIBLE, proof=proof, remedies=remedies, params=params)
 
 
 def _judge_discipline_period(claim_facts: ClaimFacts) -> RuleResult:
     year = claim_facts.claim.year
     answer = claim_facts.judge_year_under_discipline(year)
-    facts = (("year", str(year)),)
+    params = (("year", str(year)),)
     proof = tuple(sorted(describe_discipline(discipline) for discipline in claim_facts.list_disciplines_in_year(year)))
-    return RuleResult(answer, proof, list_discipline_remedies(answer, year), facts)
+    return RuleResult(answer, proof=proof, remedies=list_discipline_remedies(answer, year), params=params)
 
 
 def _judge_achievement_rewarded_once(claim_facts: ClaimFacts) -> RuleResult:
@@ -217,15 +219,14 @@ def _judge_achievement_rewarded_once(claim_facts: ClaimFacts) -> RuleResult:
         return RuleResult(Answer.ELIGIBLE, code="one_reward.unnamed")
 
     named_honours = [honour for honour in claim_facts.list_other_valid_honours() if honour.achievement_id]
-    achievement_fact = ("achievement", claim.achievement_name or claim.achievement_id)
+    achievement_param = ("achievement", claim.achievement_name or claim.achievement_id)
     if rewards := claim_facts.list_honours_for_achievement():
-        return reject_as_already_rewarded(rewards, achievement_fact, "achievement")
+        return reject_as_already_rewarded(rewards, achievement_param, "achievement")
     if claim.is_namesake_rewarded:
         return RuleResult(
             answer=Answer.CANNOT_TELL,
-            used=(),
-            would_change=(NAMESAKE,),
-            facts=(achievement_fact,),
+            remedies=(NAMESAKE,),
+            params=(achievement_param,),
             code="one_reward.namesake",
         )
 
@@ -233,9 +234,9 @@ def _judge_achievement_rewarded_once(claim_facts: ClaimFacts) -> RuleResult:
     other_achievements = {
         honour.achievement_name or honour.achievement_id for honour in named_honours if honour.year == claim.year
     }
-    others_fact = ("others", "; ".join(sorted(other_achievements)))
+    others_param = ("others", "; ".join(sorted(other_achievements)))
     code = "one_reward.others" if other_achievements else ""
-    return RuleResult(Answer.ELIGIBLE, facts=(achievement_fact, others_fact), code=code)
+    return RuleResult(Answer.ELIGIBLE, params=(achievement_param, others_param), code=code)
 
 
 def _judge_one_award_per_year(claim_facts: ClaimFacts) -> RuleResult:
@@ -247,29 +248,27 @@ def _judge_one_award_per_year(claim_facts: ClaimFacts) -> RuleResult:
         for honour in claim_facts.list_other_valid_honours()
         if honour.year == claim.year and rewards_year(honour.award_id, honour.kind)
     ]
-    year_fact = ("year", str(claim.year))
+    year_param = ("year", str(claim.year))
     if rewards and rewards_year(claim.award_id, claim.kind):
-        return reject_as_already_rewarded(rewards, year_fact)
+        return reject_as_already_rewarded(rewards, year_param)
 
     other_award_ids = {
         honour.award_id
         for honour in claim_facts.list_other_valid_honours()
         if honour.year == claim.year and honour.kind is claim.kind is CommendationKind.MERIT
     }
-    awards_fact = ("awards", ", ".join(sorted(other_award_ids)))
+    awards_param = ("awards", ", ".join(sorted(other_award_ids)))
     code = "one_reward_a_year.others" if other_award_ids else ""
-    return RuleResult(Answer.ELIGIBLE, facts=(year_fact, awards_fact), code=code)
+    return RuleResult(Answer.ELIGIBLE, params=(year_param, awards_param), code=code)
 
 
 def _report_excluded_honours(claim_facts: ClaimFacts) -> RuleResult:
     """Report the honours that do not count toward a merit claim. This rule itself never fails the claim."""
-    descriptions = tuple(sorted(describe_honour(honour) for honour in claim_facts.left_out))
+    descriptions = tuple(sorted(describe_honour(honour) for honour in claim_facts.excluded_honours))
     if not descriptions:
         return RuleResult(Answer.ELIGIBLE)
-    facts = (("awards", ", ".join(sorted({honour.award_id for honour in claim_facts.left_out}))),)
-    return RuleResult(
-        answer=Answer.ELIGIBLE, used=descriptions, would_change=(), facts=facts, code="no_sudden_toward_merit.left_out"
-    )
+    params = (("awards", ", ".join(sorted({honour.award_id for honour in claim_facts.excluded_honours}))),)
+    return RuleResult(answer=Answer.ELIGIBLE, proof=descriptions, params=params, code="no_sudden_toward_merit.left_out")
 
 
 def _report_used_initiatives(claim_facts: ClaimFacts) -> RuleResult:
@@ -280,14 +279,12 @@ def _report_used_initiatives(claim_facts: ClaimFacts) -> RuleResult:
         for initiative in claim_facts.record.initiatives
         if not claimed_ids or initiative.id in claimed_ids
     }
-    spent_ids = sorted(offered_ids & claim_facts.spent)
+    spent_ids = sorted(offered_ids & claim_facts.used_initiative_ids)
     if not spent_ids:
         return RuleResult(Answer.ELIGIBLE)
     descriptions = tuple(f"initiative {initiative_id}: used before" for initiative_id in spent_ids)
-    facts = (("initiatives", ", ".join(spent_ids)),)
-    return RuleResult(
-        answer=Answer.ELIGIBLE, used=descriptions, would_change=(), facts=facts, code="initiative_once.left_out"
-    )
+    params = (("initiatives", ", ".join(spent_ids)),)
+    return RuleResult(answer=Answer.ELIGIBLE, proof=descriptions, params=params, code="initiative_once.left_out")
 
 
 GENERAL_RULE_JUDGES: dict[GeneralRuleId, Callable[[ClaimFacts], RuleResult]] = {

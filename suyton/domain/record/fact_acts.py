@@ -61,7 +61,7 @@ class FactAct(StrEnum):
     RESTORE = "restore_tick"
 
 
-class YearStanding(StrEnum):
+class YearStatus(StrEnum):
     OPEN = "year_open"
     CLOSED = "year_closed"
 
@@ -116,10 +116,10 @@ PROCEDURE: Procedure[FactAct, FactStanding] = Procedure(
         ),
     ),
 )
-YEAR_PROCEDURE: Procedure[YearAct, YearStanding] = Procedure(
+YEAR_PROCEDURE: Procedure[YearAct, YearStatus] = Procedure(
     "fact_year",
     (define_transition(
-            YearAct.CLOSE, at={YearStanding.OPEN}, to=YearStanding.CLOSED, by=_STANDING,
+            YearAct.CLOSE, at={YearStatus.OPEN}, to=YearStatus.CLOSED, by=_STANDING,
             tag="standing:year:closed", departure=USUAL,
         ),),
 )
@@ -164,8 +164,10 @@ class RecordedFact:
 
     id: str
     subject_id: str
+    """The id of the nominee's record."""
     content: Fact
     standing: FactStanding
+    """The status: declared, confirmed, struck and so on."""
     declared_by: str
     """The declaring account's id; ``process`` for an honour that a decision wrote."""
     confirmed_by: str = ""
@@ -226,7 +228,7 @@ def declare_fact(
     permission = _require_permission(subject, FactAct.DECLARE, FactStanding.NEW, act)
     check_fact_content(content, to_local_date(act.at))
 
-    papers = (evidence,) if evidence else ()
+    attachments = (evidence,) if evidence else ()
     fact = RecordedFact(
         id=fact_id,
         subject_id=subject.id,
@@ -236,7 +238,7 @@ def declare_fact(
         evidence=evidence.sha256 if evidence else "",
         source=source,
     )
-    return _build_fact_step(subject, FactStanding.NEW, fact, permission, replace(act, attachments=papers))
+    return _build_fact_step(subject, FactStanding.NEW, fact, permission, replace(act, attachments=attachments))
 
 
 def confirm_fact(subject: Subject, fact: RecordedFact, act: Act) -> Step[RecordedFact]:
@@ -250,8 +252,8 @@ def confirm_fact(subject: Subject, fact: RecordedFact, act: Act) -> Step[Recorde
         WrongStage: the fact is not awaiting confirmation.
     """
     permission = _require_permission(subject, FactAct.CONFIRM, fact.standing, act)
-    after = replace(fact, standing=FactStanding.CONFIRMED, confirmed_by=act.actor.account_id)
-    return _build_fact_step(subject, fact.standing, after, permission, act)
+    changed_fact = replace(fact, standing=FactStanding.CONFIRMED, confirmed_by=act.actor.account_id)
+    return _build_fact_step(subject, fact.standing, changed_fact, permission, act)
 
 
 def strike_fact(subject: Subject, fact: RecordedFact, act: Act) -> Step[RecordedFact]:
@@ -263,8 +265,8 @@ def strike_fact(subject: Subject, fact: RecordedFact, act: Act) -> Step[Recorded
         ReasonMissing: no reason was given.
     """
     permission = _require_permission(subject, FactAct.STRIKE, fact.standing, act)
-    after = replace(fact, standing=FactStanding.STRUCK)
-    return _build_fact_step(subject, fact.standing, after, permission, act)
+    changed_fact = replace(fact, standing=FactStanding.STRUCK)
+    return _build_fact_step(subject, fact.standing, changed_fact, permission, act)
 
 
 def build_tick_key_prefix(nomination_chain: str) -> str:
@@ -275,8 +277,10 @@ def build_tick_key_prefix(nomination_chain: str) -> str:
 def lapse_or_restore_tick(subject: Subject, fact: RecordedFact, tick: Tick, act: Act) -> Step[RecordedFact]:
     """Take back the confirmation of a ticked fact or, if the tick has lapsed, confirm the fact again."""
     permission = _require_permission(subject, FactAct.RESTORE if tick.is_lapsed else FactAct.LAPSE, fact.standing, act)
-    standing, by = (FactStanding.CONFIRMED, tick.ticked_by) if tick.is_lapsed else (tick.lapses_to, "")
-    return _build_fact_step(subject, fact.standing, replace(fact, standing=standing, confirmed_by=by), permission, act)
+    status, confirmed_by = (FactStanding.CONFIRMED, tick.ticked_by) if tick.is_lapsed else (tick.lapses_to, "")
+    return _build_fact_step(
+        subject, fact.standing, replace(fact, standing=status, confirmed_by=confirmed_by), permission, act
+    )
 
 
 def grant_honour(subject: Subject, fact_id: str, honour: Honour, act: Act) -> Step[RecordedFact]:
@@ -294,8 +298,8 @@ def grant_honour(subject: Subject, fact_id: str, honour: Honour, act: Act) -> St
 def annul_honour(subject: Subject, fact: RecordedFact, honour: Honour, act: Act) -> Step[RecordedFact]:
     """Mark an honour on the record as cancelled by a later decision."""
     permission = _require_permission(subject, FactAct.ANNUL, fact.standing, act)
-    after = replace(fact, standing=FactStanding.ANNULLED, content=replace(honour, cancelled=True))
-    return _build_fact_step(subject, fact.standing, after, permission, act)
+    changed_fact = replace(fact, standing=FactStanding.ANNULLED, content=replace(honour, cancelled=True))
+    return _build_fact_step(subject, fact.standing, changed_fact, permission, act)
 
 
 def amend_honour(subject: Subject, fact: RecordedFact, honour: Honour, act: Act) -> Step[RecordedFact]:
@@ -307,11 +311,11 @@ def amend_honour(subject: Subject, fact: RecordedFact, honour: Honour, act: Act)
 def strike_mistaken_honour(subject: Subject, fact: RecordedFact, act: Act) -> Step[RecordedFact]:
     """Strike an honour whose decision was entered by mistake, as opposed to cancelled by another decision."""
     permission = _require_permission(subject, FactAct.RETRACT, fact.standing, act)
-    after = replace(fact, standing=FactStanding.STRUCK)
-    return _build_fact_step(subject, fact.standing, after, permission, act)
+    changed_fact = replace(fact, standing=FactStanding.STRUCK)
+    return _build_fact_step(subject, fact.standing, changed_fact, permission, act)
 
 
-def close_record_year(subject: Subject, year: int, status: YearStanding, act: Act) -> Step[ClosedYear]:
+def close_record_year(subject: Subject, year: int, status: YearStatus, act: Act) -> Step[ClosedYear]:
     """Close a year: the standing body declares its facts complete.
 
     Raises:
@@ -321,8 +325,8 @@ def close_record_year(subject: Subject, year: int, status: YearStanding, act: Ac
     """
     permission = YEAR_PROCEDURE.permit(YearAct.CLOSE, status, act.actor, build_role_scopes(subject), act.at, act.reason)
     check_year_in_range(year, to_local_date(act.at))
-    facts = {"year": str(year)}
-    entry = build_audit_entry(permission, act, subject.chain, status, YearStanding.CLOSED, facts)
+    details = {"year": str(year)}
+    entry = build_audit_entry(permission, act, subject.chain, status, YearStatus.CLOSED, details)
     return Step(ClosedYear(subject.id, year, act.actor.account_id), entry)
 
 
@@ -357,10 +361,10 @@ def _build_fact_step(
     permission: Permit[FactAct, FactStanding],
     act: Act,
 ) -> Step[RecordedFact]:
-    facts = {"fact": fact.id, "fact_kind": fact.kind.value, "year": str(fact.year)}
+    details = {"fact": fact.id, "fact_kind": fact.kind.value, "year": str(fact.year)}
     if fact.source:
-        facts["source"] = fact.source
-    entry = build_audit_entry(permission, act, subject.chain, status_before, fact.standing, facts)
+        details["source"] = fact.source
+    entry = build_audit_entry(permission, act, subject.chain, status_before, fact.standing, details)
     return Step(fact, entry)
 
 
@@ -380,13 +384,13 @@ def build_subject_record(
     subject: Subject,
     facts: Iterable[RecordedFact],
     known_years: Iterable[int],
-    nomination_by_initiative: Mapping[str, str],
+    nomination_ids_by_initiative_id: Mapping[str, str],
 ) -> SubjectRecord:
     """Build a subject's record from its confirmed facts and decided or annulled honours."""
     facts_by_field: dict[str, tuple[Fact, ...]] = dict.fromkeys(_RECORD_FIELD_BY_FACT_TYPE.values(), ())
     for fact in facts:
         if fact.standing in JUDGED_FACT_STATUSES:
-            content = _with_evidence_or_usage(fact, nomination_by_initiative)
+            content = _with_evidence_or_usage(fact, nomination_ids_by_initiative_id)
             field_name = _RECORD_FIELD_BY_FACT_TYPE[type(content)]
             facts_by_field[field_name] = (*facts_by_field[field_name], content)
 
@@ -394,10 +398,10 @@ def build_subject_record(
     return replace(empty_record, known_years=frozenset(known_years), **facts_by_field)  # type: ignore[arg-type]
 
 
-def _with_evidence_or_usage(fact: RecordedFact, nomination_by_initiative: Mapping[str, str]) -> Fact:
+def _with_evidence_or_usage(fact: RecordedFact, nomination_ids_by_initiative_id: Mapping[str, str]) -> Fact:
     content = fact.content
     if isinstance(content, Rating | Attestation):
         return replace(content, evidence=fact.evidence)
     if isinstance(content, Initiative):
-        return replace(content, used_for=nomination_by_initiative.get(content.id, ""))
+        return replace(content, used_for=nomination_ids_by_initiative_id.get(content.id, ""))
     return content

@@ -49,14 +49,19 @@ def _is_copy_of(fact: RecordedFact, original: RecordedFact) -> bool:
     """Return whether a fact duplicates ``original``, which has the same `build_fact_key`."""
     if fact.standing is not FactStanding.CONFIRMED:  # each case has its own award
         return False
-    copy = fact.content
-    award = original.content
-    if not (isinstance(copy, Honour) and isinstance(award, Honour)):
+    possible_copy = fact.content
+    original_content = original.content
+    if not (isinstance(possible_copy, Honour) and isinstance(original_content, Honour)):
         return True
-    if award.nomination_id and award.decided_on and fact.declared_at and not copy.decision_number:
-        was_declared_before_award = to_local_date(fact.declared_at) < award.decided_on
-        return not was_declared_before_award and is_same_award(copy, award)
-    return is_same_award(copy, award)
+    if (
+        original_content.nomination_id
+        and original_content.decided_on
+        and fact.declared_at
+        and not possible_copy.decision_number
+    ):
+        was_declared_before_award = to_local_date(fact.declared_at) < original_content.decided_on
+        return not was_declared_before_award and is_same_award(possible_copy, original_content)
+    return is_same_award(possible_copy, original_content)
 
 
 def build_fact_key(content: Fact) -> Hashable:
@@ -82,48 +87,51 @@ def _build_award_family_key(award: str) -> str:
 _build_award_key = lru_cache(1024)(canonicalize_award_name)
 
 
-def is_same_award(honour: Honour, other: Honour) -> bool:
+def is_same_award(honour: Honour, other_honour: Honour) -> bool:
     """Return whether two honours with equal `build_fact_key` are one award: same decision, or no differing detail."""
     if (
         honour.decided_on
-        and other.decided_on
-        and honour.decided_on != other.decided_on
-        and not _have_same_decision_number(honour, other)
+        and other_honour.decided_on
+        and honour.decided_on != other_honour.decided_on
+        and not _have_same_decision_number(honour, other_honour)
     ):
         return False
 
-    has_same_name = _build_award_key(honour.award_id) == _build_award_key(other.award_id)
-    both_have_decision_numbers = _split_number(honour.decision_number)[0] and _split_number(other.decision_number)[0]
-    if both_have_decision_numbers:
+    has_same_name = _build_award_key(honour.award_id) == _build_award_key(other_honour.award_id)
+    decision_digits, _ = _split_number(honour.decision_number)
+    other_decision_digits, _ = _split_number(other_honour.decision_number)
+    if decision_digits and other_decision_digits:
         # One decision may grant two State orders, so the names must match, unless one is only the generic award id.
-        is_named_alike = has_same_name or build_fact_key(honour) in {honour.award_id, other.award_id}
-        return is_named_alike and _have_same_decision_number(honour, other) and _share_year(honour, other)
+        is_named_alike = has_same_name or build_fact_key(honour) in {honour.award_id, other_honour.award_id}
+        return is_named_alike and _have_same_decision_number(honour, other_honour) and _share_year(honour, other_honour)
 
-    achievement_ids = {honour.achievement_id, other.achievement_id} - {""}
+    achievement_ids = {honour.achievement_id, other_honour.achievement_id} - {""}
     do_achievements_differ = len(achievement_ids) > 1
-    is_imported = bool(honour.imported_from or other.imported_from)  # a list seldom says for what an award was given
+    is_imported = bool(
+        honour.imported_from or other_honour.imported_from
+    )  # a list seldom says for what an award was given
     return (
         has_same_name
-        and honour.year == other.year
+        and honour.year == other_honour.year
         and not do_achievements_differ
-        and (honour.kind is other.kind or is_imported)
+        and (honour.kind is other_honour.kind or is_imported)
     )
 
 
-def _have_same_decision_number(honour: Honour, other: Honour) -> bool:
+def _have_same_decision_number(honour: Honour, other_honour: Honour) -> bool:
     digits, symbol = _split_number(honour.decision_number)
-    other_digits, other_symbol = _split_number(other.decision_number)
+    other_digits, other_symbol = _split_number(other_honour.decision_number)
     return digits == other_digits != "" and (symbol.startswith(other_symbol) or other_symbol.startswith(symbol))
 
 
-def _share_year(honour: Honour, other: Honour) -> bool:
+def _share_year(honour: Honour, other_honour: Honour) -> bool:
     """Return whether two honours' years agree, allowing that a spreadsheet may give the year of the decision."""
-    if honour.year == other.year:
+    if honour.year == other_honour.year:
         return True
-    if honour.imported_from == other.imported_from and not (honour.nomination_id or other.nomination_id):
+    if honour.imported_from == other_honour.imported_from and not (honour.nomination_id or other_honour.nomination_id):
         return False  # one list keeps to one kind of year
-    days = [day for day in (honour.decided_on, other.decided_on) if day]
-    return bool(days) and all(day.year == max(honour.year, other.year) for day in days)
+    days = [day for day in (honour.decided_on, other_honour.decided_on) if day]
+    return bool(days) and all(day.year == max(honour.year, other_honour.year) for day in days)
 
 
 @lru_cache(4096)

@@ -24,21 +24,22 @@ def move_honours_to_successors(
     records: Sequence[SubjectRecord], units: UnitHistories, today: date
 ) -> Iterator[SubjectRecord]:
     """Move awards decided after a merger to the successor unit, and drop ended units left without awards."""
-    subject_ids = {record.subject_id for record in records}
-    honours_by_subject_id: defaultdict[str, list[Honour]] = defaultdict(list)
+    record_ids = {record.subject_id for record in records}
+    honours_by_record_id: defaultdict[str, list[Honour]] = defaultdict(list)
     for record in records:
         for honour in record.honours:
-            holder_id = units.resolve_active_unit_id(record.subject_id, honour.decided_on or date.min)
-            honours_by_subject_id[holder_id if holder_id in subject_ids else record.subject_id].append(honour)
+            active_unit_id = units.resolve_active_unit_id(record.subject_id, honour.decided_on or date.min)
+            honours_by_record_id[active_unit_id if active_unit_id in record_ids else record.subject_id].append(honour)
 
     for record in records:
-        own_honours = tuple(honours_by_subject_id[record.subject_id])
+        own_honours = tuple(honours_by_record_id[record.subject_id])
         has_ended = units.resolve_active_unit_id(record.subject_id, today) != record.subject_id
         if not has_ended or any(not honour.cancelled for honour in own_honours):
             yield replace(record, honours=own_honours)
 
 
 def group_awards_by_year(record: SubjectRecord, award_id: str) -> YearsHonoured:
+    """Group a record's awards by year, and find the latest year of this award, or of any if ``award_id`` is empty."""
     award_ids_by_year: dict[int, tuple[str, ...]] = {}
     import_sources_by_year: dict[int, dict[str, str]] = {}
     for honour in record.honours:

@@ -108,8 +108,8 @@ def group_linked_records(records: Iterable[Subject]) -> dict[str, LinkedRecords]
     return {record.id: person for person in people for record in person.records}
 
 
-def _list_own_and_earlier_ids(record: Subject, by_id: Mapping[str, Subject]) -> list[str]:
+def _list_own_and_earlier_ids(record: Subject, records_by_id: Mapping[str, Subject]) -> list[str]:
     ids = [record.id]
-    while (earlier_id := by_id[ids[-1]].earlier_id) in by_id and earlier_id not in ids:
+    while (earlier_id := records_by_id[ids[-1]].earlier_id) in records_by_id and earlier_id not in ids:
         ids.append(earlier_id)
     return ids

@@ -31,7 +31,7 @@ from suyton.domain.record.name_check import can_subject_be_both_kinds
 from suyton.domain.record.record import Rating, check_year_in_range
 
 
-class RecordStanding(StrEnum):
+class RecordLinkStatus(StrEnum):
     ALONE = "record_alone"
     JOINED = "record_joined"
 
@@ -55,21 +55,21 @@ CORRECTED = "unit:record:corrected"
 LEFT = "unit:record:left"
 LEAVING_TAKEN_BACK = "unit:record:leaving_taken_back"
 
-PROCEDURE: Procedure[RecordAct, RecordStanding] = Procedure(
+PROCEDURE: Procedure[RecordAct, RecordLinkStatus] = Procedure(
     "record",
     (
         define_transition(
             RecordAct.CARRY,
-            at={RecordStanding.ALONE},
-            to=RecordStanding.JOINED,
+            at={RecordLinkStatus.ALONE},
+            to=RecordLinkStatus.JOINED,
             by=_STANDING,
             tag=CARRIED,
             departure=USUAL,
         ),
         define_transition(
             RecordAct.JOIN,
-            at={RecordStanding.ALONE},
-            to=RecordStanding.JOINED,
+            at={RecordLinkStatus.ALONE},
+            to=RecordLinkStatus.JOINED,
             by=_STANDING,
             tag=JOINED,
             needs_reason=True,
@@ -77,15 +77,15 @@ PROCEDURE: Procedure[RecordAct, RecordStanding] = Procedure(
         ),
         define_transition(
             RecordAct.CORRECT,
-            at=set(RecordStanding),
+            at=set(RecordLinkStatus),
             by=(Role.UNIT_OFFICER, *_STANDING),
             tag=CORRECTED,
             departure=CORRECTION,
         ),
         define_transition(
             RecordAct.PART,
-            at={RecordStanding.JOINED},
-            to=RecordStanding.ALONE,
+            at={RecordLinkStatus.JOINED},
+            to=RecordLinkStatus.ALONE,
             by=_STANDING,
             tag=PARTED,
             needs_reason=True,
@@ -93,14 +93,14 @@ PROCEDURE: Procedure[RecordAct, RecordStanding] = Procedure(
         ),
         define_transition(
             RecordAct.RECORD_LEAVING,
-            at=set(RecordStanding),
+            at=set(RecordLinkStatus),
             by=(Role.UNIT_OFFICER, *_STANDING),
             tag=LEFT,
             departure=USUAL,
         ),
         define_transition(
             RecordAct.TAKE_BACK_LEAVING,
-            at=set(RecordStanding),
+            at=set(RecordLinkStatus),
             by=(Role.UNIT_OFFICER, *_STANDING),
             tag=LEAVING_TAKEN_BACK,
             departure=UNDO,
@@ -116,12 +116,12 @@ class RecordDetails:
     staff_number: str
 
 
-def get_record_link_status(subject: Subject) -> RecordStanding:
-    return RecordStanding.JOINED if subject.earlier_id else RecordStanding.ALONE
+def get_record_link_status(subject: Subject) -> RecordLinkStatus:
+    return RecordLinkStatus.JOINED if subject.earlier_id else RecordLinkStatus.ALONE
 
 
 def require_move_permission(record: Subject, act: Act) -> None:
-    PROCEDURE.permit(RecordAct.CARRY, RecordStanding.ALONE, act.actor, build_role_scopes(record), act.at)
+    PROCEDURE.permit(RecordAct.CARRY, RecordLinkStatus.ALONE, act.actor, build_role_scopes(record), act.at)
 
 
 def move_to_unit(person: SubjectFile, target: SubjectFile, act: Act) -> Step[Subject]:
@@ -140,7 +140,7 @@ def move_to_unit(person: SubjectFile, target: SubjectFile, act: Act) -> Step[Sub
 
 
 def require_join_permission(record: Subject, act: Act) -> None:
-    PROCEDURE.permit(RecordAct.JOIN, RecordStanding.ALONE, act.actor, build_role_scopes(record), act.at, act.reason)
+    PROCEDURE.permit(RecordAct.JOIN, RecordLinkStatus.ALONE, act.actor, build_role_scopes(record), act.at, act.reason)
 
 
 def join_duplicate_record(duplicate: SubjectFile, person: SubjectFile, act: Act) -> Step[Subject]:
@@ -159,21 +159,23 @@ def join_duplicate_record(duplicate: SubjectFile, person: SubjectFile, act: Act)
     return _link_people(person, duplicate, RecordAct.JOIN, act)
 
 
-def _link_people(later: SubjectFile, earlier: SubjectFile, record_act: RecordAct, act: Act) -> Step[Subject]:
-    """Link the oldest record of ``later`` to the newest of ``earlier``, so that linked records never fork."""
-    first = replace(later.linked.oldest, earlier_id="")
-    step = _build_record_link_step(first, replace(first, earlier_id=earlier.linked.newest.id), record_act, act)
-    for record, other in product(later.linked.records, earlier.linked.records):
-        if not do_births_agree(record.birth, other.birth):
-            raise BirthsDiffer(birth=format_birth(record.birth), other=format_birth(other.birth))
-    if years := list_years_rated_differently((*later.facts, *earlier.facts)):
+def _link_people(later_file: SubjectFile, earlier_file: SubjectFile, record_act: RecordAct, act: Act) -> Step[Subject]:
+    """Link the later file's oldest record to the earlier file's newest, so that linked records never fork."""
+    oldest_record = replace(later_file.linked.oldest, earlier_id="")
+    step = _build_record_link_step(
+        oldest_record, replace(oldest_record, earlier_id=earlier_file.linked.newest.id), record_act, act
+    )
+    for record, earlier_record in product(later_file.linked.records, earlier_file.linked.records):
+        if not do_births_agree(record.birth, earlier_record.birth):
+            raise BirthsDiffer(birth=format_birth(record.birth), other=format_birth(earlier_record.birth))
+    if years := list_years_rated_differently((*later_file.facts, *earlier_file.facts)):
         raise RatingsDiffer(years=ListFact(map(str, years)))
     return step
 
 
-def check_rating_fits(fact: RecordedFact, others: Iterable[RecordedFact]) -> None:
+def check_rating_fits(fact: RecordedFact, other_facts: Iterable[RecordedFact]) -> None:
     """Raise RatingsDiffer if a fact that is being confirmed gives its person a second rating for a year."""
-    if isinstance(fact.content, Rating) and fact.year in list_years_rated_differently((fact, *others)):
+    if isinstance(fact.content, Rating) and fact.year in list_years_rated_differently((fact, *other_facts)):
         raise RatingsDiffer(years=fact.year, variant="confirming")
 
 
@@ -184,13 +186,13 @@ def list_years_rated_differently(facts: Iterable[RecordedFact]) -> list[int]:
     return sorted(year for year, count in Counter(year for year, _ in year_levels).items() if count > 1)
 
 
-def list_differing_births(linked: LinkedRecords) -> list[str]:
+def list_differing_births(linked_records: LinkedRecords) -> list[str]:
     """List the dates of birth on a person's records, if they cannot all be right."""
-    births = sorted({record.birth for record in linked.records} - {""})
-    return [] if all(do_births_agree(birth, linked.birth) for birth in births) else births
+    births = sorted({record.birth for record in linked_records.records} - {""})
+    return [] if all(do_births_agree(birth, linked_records.birth) for birth in births) else births
 
 
-def correct_record_details(file: SubjectFile, details: RecordDetails, act: Act) -> Step[Subject]:
+def correct_record_details(subject_file: SubjectFile, details: RecordDetails, act: Act) -> Step[Subject]:
     """Replace a record's details. The audit log is kept for ever, so its entry has none of them.
 
     Raises:
@@ -198,14 +200,14 @@ def correct_record_details(file: SubjectFile, details: RecordDetails, act: Act) 
         ParticularUnfit: a unit has no workplace, and only a person has a date of birth or a staff number.
         BirthsDiffer: a linked record has another date of birth.
     """
-    record = file.subject
-    status = get_record_link_status(file.subject)
+    record = subject_file.subject
+    status = get_record_link_status(subject_file.subject)
     permission = PROCEDURE.permit(RecordAct.CORRECT, status, act.actor, build_role_scopes(record), act.at)
 
     if details.workplace and record.id == record.unit_id:
         raise ParticularUnfit(particular="address")
     check_personal_details(record.kind, details.birth, details.staff_number, to_local_date(act.at))
-    if details.birth != record.birth and not file.linked.allows_birth(record.id, details.birth):
+    if details.birth != record.birth and not subject_file.linked.allows_birth(record.id, details.birth):
         # The other date is left out, because a unit may not read every linked record.
         raise BirthsDiffer(birth=format_birth(details.birth), other="", variant="correcting")
 
@@ -244,6 +246,6 @@ def unlink_earlier_record(subject: Subject, act: Act) -> Step[Subject]:
 def _build_record_link_step(before: Subject, after: Subject, record_act: RecordAct, act: Act) -> Step[Subject]:
     status = get_record_link_status(before)
     permission = PROCEDURE.permit(record_act, status, act.actor, build_role_scopes(before), act.at, act.reason)
-    facts = {"earlier_record": before.earlier_id or after.earlier_id}
-    entry = build_audit_entry(permission, act, before.chain, status, get_record_link_status(after), facts)
+    details = {"earlier_record": before.earlier_id or after.earlier_id}
+    entry = build_audit_entry(permission, act, before.chain, status, get_record_link_status(after), details)
     return Step(after, entry)

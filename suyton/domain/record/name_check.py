@@ -32,15 +32,15 @@ class RecordNames:
         )
 
 
-def check_name_matches_record(name: str, record: RecordNames, *, withdrawn_as: str, is_shared: bool) -> None:
+def check_name_matches_record(name: str, record_names: RecordNames, *, withdrawn_name: str, is_shared: bool) -> None:
     """Raise NameNotOnRecord unless a nomination under this name may use the record.
 
     Proposing a withdrawn nomination again renames its record. The new name may always fix a typing error. It may
     differ more only if the record has no facts or other nominations (``is_shared`` is false).
     """
-    renames = withdrawn_as == record.name and (record.includes_similar_name(name) or not is_shared)
-    if not (renames or record.includes_name(name)):
-        raise NameNotOnRecord(name=name, on_record=record.name)
+    is_renaming = withdrawn_name == record_names.name and (record_names.includes_similar_name(name) or not is_shared)
+    if not (is_renaming or record_names.includes_name(name)):
+        raise NameNotOnRecord(name=name, on_record=record_names.name)
 
 
 def can_subject_be_both_kinds(kind: SubjectKind, other: SubjectKind) -> bool:
@@ -48,19 +48,19 @@ def can_subject_be_both_kinds(kind: SubjectKind, other: SubjectKind) -> bool:
     return kind is other or not (kind in NON_UNIT_SUBJECT_KINDS or other in NON_UNIT_SUBJECT_KINDS)
 
 
-def differ_by_typo(name: str, other: str) -> bool:
+def differ_by_typo(name: str, other_name: str) -> bool:
     """Return whether names differ at most in diacritics and one wrong or swapped letter."""
     name = fold_for_search(name)
-    other = fold_for_search(other)
+    other_name = fold_for_search(other_name)
 
     # Strip the common prefix and suffix, so that only the difference remains.
-    while name and other and name[0] == other[0]:
+    while name and other_name and name[0] == other_name[0]:
         name = name[1:]
-        other = other[1:]
-    while name and other and name[-1] == other[-1]:
+        other_name = other_name[1:]
+    while name and other_name and name[-1] == other_name[-1]:
         name = name[:-1]
-        other = other[:-1]
-    return max(len(name), len(other)) <= 1 or (len(name) == 2 and name == other[::-1])
+        other_name = other_name[:-1]
+    return max(len(name), len(other_name)) <= 1 or (len(name) == 2 and name == other_name[::-1])
 
 
 def has_other_capitals(typed_name: str, name_on_record: str) -> bool:

@@ -32,7 +32,7 @@ class AchievementPeriod:
 
         Two periods of movements may be in the same year.
         """
-        first, last = self.days
-        other_first, other_last = other.days
+        first_day, last_day = self.days
+        other_first_day, other_last_day = other.days
         is_movement = self.kind is other.kind is CommendationKind.MOVEMENT
-        return (last < other_first or other_last < first) and (is_movement or self.year != other.year)
+        return (last_day < other_first_day or other_last_day < first_day) and (is_movement or self.year != other.year)

@@ -54,10 +54,10 @@ class _Candidate:
 class ProspectFinder:
     """Finds the prospects of many records for one year."""
 
-    def __init__(self, year: int, rulebook: Rulebook, on: date, award_id: str = "") -> None:
+    def __init__(self, year: int, rulebook: Rulebook, as_of: date, award_id: str = "") -> None:
         self._year = year
         self._rulebook = rulebook
-        self._judged_on = on
+        self._judged_on = as_of
         self._award_ids_by_name = index_awards_by_name(rulebook.awards)
 
         awards = [award for award in rulebook.awards if award_id in {"", award.id} and not award.is_retired]
@@ -121,12 +121,21 @@ class ProspectFinder:
                 has_support |= condition.measure is not Measure.INITIATIVE or bool(record.initiatives)
         return has_support
 
-    def _may_have_required_awards(self, holding: Holding, record: SubjectRecord, held: set[tuple[int, str]]) -> bool:
-        """Return whether the required awards are on record, or could be missing from years that are not closed."""
-        first = self._year - (holding.within or RECENT_YEARS) + 1
-        possible = {year for year in range(first, self._year + 1) if year not in record.known_years}
-        possible |= {year for year, code in held if code == holding.award_id and (year >= first or not holding.within)}
-        return sum(year <= self._year - holding.before for year in possible) >= holding.times
+    def _may_have_required_awards(
+        self, requirement: Holding, record: SubjectRecord, year_codes: set[tuple[int, str]]
+    ) -> bool:
+        """Return whether the required awards are on record, or could be missing from years that are not closed.
+
+        They are needed ``times`` times, ``within`` so many years (0: any), and at least ``before`` years ago.
+        """
+        first_year = self._year - (requirement.within or RECENT_YEARS) + 1
+        possible_years = {year for year in range(first_year, self._year + 1) if year not in record.known_years}
+        possible_years |= {
+            year
+            for year, code in year_codes
+            if code == requirement.award_id and (year >= first_year or not requirement.within)
+        }
+        return sum(year <= self._year - requirement.before for year in possible_years) >= requirement.times
 
     def _judge(self, candidate: _Candidate, record: SubjectRecord) -> Prospect | None:
         """Return a prospect if past years support the award, and at most one fact about them is missing."""
@@ -164,14 +173,16 @@ class ProspectFinder:
         )
 
 
-def _list_candidates(award: AwardRule, subject: SubjectKind) -> Iterator[_Candidate]:
+def _list_candidates(award: AwardRule, subject_kind: SubjectKind) -> Iterator[_Candidate]:
     """Yield the award's standards that span several years. An award without standards gets one with an empty id."""
     merit = CommendationKind.MERIT
     requirements = [
         requirement for requirement in award.requirements if not requirement.kinds or merit in requirement.kinds
     ]
     conditions_by_ground_id = {
-        ground.id: ground.conditions for ground in award.grounds if subject in ground.subjects and merit in ground.kinds
+        ground.id: ground.conditions
+        for ground in award.grounds
+        if subject_kind in ground.subjects and merit in ground.kinds
     }
     if not award.grounds:
         conditions_by_ground_id[""] = ()
@@ -188,12 +199,12 @@ def _list_gaps(finding: Finding, condition: Condition | None) -> list[tuple[int 
     if finding.answer is Answer.ELIGIBLE or not remedies:
         return []
 
-    facts = dict(finding.facts)
-    is_counting_condition = "found" in facts  # such as “two initiatives”
+    params = dict(finding.facts)
+    is_counting_condition = "found" in params  # such as “two initiatives”
     if is_counting_condition:
-        missing_count = int(facts["count"]) - int(facts["found"])
+        missing_count = int(params["count"]) - int(params["found"])
         return [(None, remedies)] * missing_count
-    if condition and condition.years > 1 and "unknown" in facts:
-        years = facts["unknown"].split(", ")
+    if condition and condition.years > 1 and "unknown" in params:
+        years = params["unknown"].split(", ")
         return [(int(year), tuple(code for code in remedies if code.endswith(f":{year}"))) for year in years]
     return [(None, remedies)]

@@ -126,7 +126,9 @@ class Attestation:
 
     year: int
     what: str
+    """The code of what is attested, such as ``movement_result``."""
     holds: bool = True
+    """Whether the body confirms it; False if it denies it."""
     evidence: str = ""
 
 
@@ -136,6 +138,7 @@ class Share:
 
     year: int
     what: str
+    """The code of what is counted, such as ``advanced_worker``."""
     value: Ratio
 
 
@@ -214,9 +217,9 @@ class Claim:
     is_foreigner: bool | None = None
     """None if there is no nomination to tell it from."""
     open_cases: int = 0
-    """The subject's other nominations for this award that have not passed appraisal yet."""
+    """The number of the subject's other nominations for this award that have not passed appraisal yet."""
     passed_cases: int = 0
-    """Those that have passed it."""
+    """The number of those that have passed it."""
     is_held_by_namesake: bool = False
     """Whether a record that may be the same subject's has the award, or an open case for it."""
     is_namesake_rewarded: bool = False
@@ -244,14 +247,17 @@ class Finding:
 
     rule_id: str
     answer: Answer
+    """The result: whether the requirement is met, is not, or cannot be told from the record."""
     source: str
     confirmed: bool
+    """Whether the legal source was checked against the published text."""
     code: str
     facts: tuple[tuple[str, str], ...] = ()
+    """The parameters: the values that fill the message, by name."""
     used: tuple[str, ...] = ()
-    """The recorded facts that the rule read, such as ``rating 2023: excellent``."""
+    """The proof: the recorded facts that the rule read, such as ``rating 2023: excellent``."""
     would_change: tuple[str, ...] = ()
-    """Kinds of paper or fact that would change the answer, such as ``rating:2022``."""
+    """The remedies: kinds of paper or fact that would change the answer, such as ``rating:2022``."""
     ground_id: str = ""
 
 
@@ -380,14 +386,14 @@ def _find_fact_errors(content: Fact, today: date) -> Iterator[FactInvalid]:
             return
 
 
-def _find_blank_field_error(field: str, given: str) -> Iterator[FactInvalid]:
-    if not given.strip():
+def _find_blank_field_error(field: str, value: str) -> Iterator[FactInvalid]:
+    if not value.strip():
         yield FactInvalid(field=field, given="", allowed="…", variant="missing")
 
 
-def _find_choice_error(field: str, given: str, allowed: tuple[str, ...]) -> Iterator[FactInvalid]:
-    if given not in allowed:
-        yield FactInvalid(field=field, given=given, allowed=", ".join(allowed))
+def _find_choice_error(field: str, value: str, allowed: tuple[str, ...]) -> Iterator[FactInvalid]:
+    if value not in allowed:
+        yield FactInvalid(field=field, given=value, allowed=", ".join(allowed))
 
 
 def _find_period_errors(field: str, since: date, to: date | None, today: date) -> Iterator[FactInvalid]:
@@ -397,6 +403,6 @@ def _find_period_errors(field: str, since: date, to: date | None, today: date) -
         yield FactInvalid(field="to", given=to.isoformat(), allowed=f"{since} …", variant="before_start")
 
 
-def _find_decision_only_field_error(field: str, given: str) -> Iterator[FactInvalid]:
-    if given:
-        yield FactInvalid(field=field, given=given, allowed="–", variant="not_declarable")
+def _find_decision_only_field_error(field: str, value: str) -> Iterator[FactInvalid]:
+    if value:
+        yield FactInvalid(field=field, given=value, allowed="–", variant="not_declarable")

@@ -56,7 +56,7 @@ def canonicalize_award_name(name: str) -> str:
     return _FINAL_Y_PATTERN.sub("i", canonicalize_name(" ".join(ABBREVIATIONS.get(word, word) for word in words)))
 
 
-def index_name_variants(known: Mapping[str, str]) -> dict[str, str]:
-    """Map the canonical form of each ``known`` name, and of its aliases, to its code."""
-    aliases = {other: code for code in known.values() for other in ALIASES_BY_CODE.get(code, ())}
-    return {canonicalize_award_name(words): code for words, code in (aliases | dict(known)).items()}
+def index_name_variants(codes_by_name: Mapping[str, str]) -> dict[str, str]:
+    """Map the canonical form of each name, and of its aliases, to its code."""
+    codes_by_alias = {alias: code for code in codes_by_name.values() for alias in ALIASES_BY_CODE.get(code, ())}
+    return {canonicalize_award_name(name): code for name, code in (codes_by_alias | dict(codes_by_name)).items()}

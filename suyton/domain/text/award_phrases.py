@@ -40,7 +40,7 @@ def normalize_award_phrase(text: str) -> str:
     return normalize_phrase(text, _ABBREVIATIONS)
 
 
-_COUNT = r"( (năm|giai đoạn|cho|đối với|gồm|có|đã|về|trong|\d+)\b.*)?$"
+_AFTER_AWARD_NAME = r"( (năm|giai đoạn|cho|đối với|gồm|có|đã|về|trong|\d+)\b.*)?$"
 """What may follow an award's name without changing it."""
 _PROVINCE = (
     r"( của)?(( chủ tịch)?( ủy ban nhân dân)?( cấp)? (tỉnh|thành phố)(?! (ủy|đoàn|hội)\b)"
@@ -48,9 +48,9 @@ _PROVINCE = (
 )
 _AWARDS = {
     "prime_minister_certificate_of_merit": r"bằng khen( của)? (thủ tướng|chính phủ)",
-    "provincial_certificate_of_merit": rf"bằng khen( đột xuất| chuyên đề)?({_PROVINCE}|{_COUNT})",
+    "provincial_certificate_of_merit": rf"bằng khen( đột xuất| chuyên đề)?({_PROVINCE}|{_AFTER_AWARD_NAME})",
     "government_emulation_flag": r"cờ( thi đua)?( của)?( thủ tướng)? chính phủ",
-    "provincial_emulation_flag": rf"cờ thi đua( xuất sắc)?({_PROVINCE}|{_COUNT})",
+    "provincial_emulation_flag": rf"cờ thi đua( xuất sắc)?({_PROVINCE}|{_AFTER_AWARD_NAME})",
     "national_emulation_fighter": r"chiến sĩ thi đua toàn quốc",
     "grassroots_emulation_fighter": r"chiến sĩ thi đua( cấp)? cơ sở",
     "provincial_emulation_fighter": rf"chiến sĩ thi đua{_PROVINCE}",
@@ -58,7 +58,7 @@ _AWARDS = {
     "advanced_labour_collective": r"tập thể lao động tiên tiến",
     "advanced_worker": r"lao động tiên tiến",
     "letter_of_praise": r"giấy khen",
-    "commemorative_medal": rf"kỷ niệm chương({_PROVINCE}|{_COUNT})",
+    "commemorative_medal": rf"kỷ niệm chương({_PROVINCE}|{_AFTER_AWARD_NAME})",
     "cultural_family": r"gia đình văn hóa",
     "cultural_village": r"(thôn|tổ dân phố|thôn tổ dân phố) văn hóa",
     "state_order": r"huân chương|huy chương",
@@ -83,12 +83,12 @@ def _strip_words_before_award(text: str) -> str:
 
 def guess_award(text: str) -> str:
     """Guess an award's id from a name such as “Bằng khen của Chủ tịch UBND tỉnh Bắc Kạn”."""
-    words = _strip_words_before_award(text)
-    if len(find_all(ANY_AWARD, words)) > 1:
+    phrase = _strip_words_before_award(text)
+    if len(find_all(ANY_AWARD, phrase)) > 1:
         return ""
-    if match_start("bằng khen", words) and find_all("thủ tướng", normalize_award_phrase(text)):
+    if match_start("bằng khen", phrase) and find_all("thủ tướng", normalize_award_phrase(text)):
         return "prime_minister_certificate_of_merit"
-    return find_key_by_start(_AWARDS, words)
+    return find_key_by_start(_AWARDS, phrase)
 
 
 _HEAD = (
@@ -97,11 +97,13 @@ _HEAD = (
 )
 
 
-def is_head_of_unit(body: str, unit_names: Iterable[str]) -> bool:
+def is_head_of_unit(deciding_body: str, unit_names: Iterable[str]) -> bool:
     """Return whether a deciding body such as “Giám đốc Sở Y tế”, or just “Giám đốc”, means this unit or its head."""
-    names = "|".join(normalize_award_phrase(name) for name in unit_names if name)
-    unit = rf"(ủy ban nhân dân )?({names})( (tỉnh|thành phố)\b.*)?"
-    return bool(match_whole(rf"{_HEAD}|sở|đơn vị|cơ quan|({_HEAD} )?{unit}", normalize_award_phrase(body)))
+    names_pattern = "|".join(normalize_award_phrase(name) for name in unit_names if name)
+    unit_pattern = rf"(ủy ban nhân dân )?({names_pattern})( (tỉnh|thành phố)\b.*)?"
+    return bool(
+        match_whole(rf"{_HEAD}|sở|đơn vị|cơ quan|({_HEAD} )?{unit_pattern}", normalize_award_phrase(deciding_body))
+    )
 
 
 def get_label_if_names_award(label: str) -> str:
@@ -114,11 +116,11 @@ _CITES_OTHER_PAPER = "căn cứ|(kèm )?theo"
 
 def read_title_years(title: str) -> list[int]:
     """Read the years that a title such as “Danh sách đề nghị năm học 2023-2024” is for, leaving out dates."""
-    words = normalize_award_phrase(title)
+    phrase = normalize_award_phrase(title)
     title_with_years = r"(?:danh sách|ds|đề nghị|khen thưởng|thi đua)\b.*?(?<!tháng \d )(?<!tháng \d\d )\bnăm(?: học)?"
-    matches = find_all(rf"{title_with_years}((?: 20\d\d\b)+)", words)
+    matches = find_all(rf"{title_with_years}((?: 20\d\d\b)+)", phrase)
     return (
-        [int(year) for year in matches[0][1].split()] if matches and not match_start(_CITES_OTHER_PAPER, words) else []
+        [int(year) for year in matches[0][1].split()] if matches and not match_start(_CITES_OTHER_PAPER, phrase) else []
     )
 
 
@@ -127,19 +129,19 @@ def read_title_school_year(title: str) -> int | None:
 
     Return None if it names no school year, or names one beside a calendar year.
     """
-    words = normalize_award_phrase(title)
-    matches = find_all(r"(?:năm học|nh) 20\d\d (?:20)?(\d\d)", words)
-    names_both_kinds = find_all(r"năm 20\d\d và năm học|\d\d và năm 20\d\d", words)
-    if not matches or names_both_kinds or match_start(_CITES_OTHER_PAPER, words):
+    phrase = normalize_award_phrase(title)
+    matches = find_all(r"(?:năm học|nh) 20\d\d (?:20)?(\d\d)", phrase)
+    names_both_kinds = find_all(r"năm 20\d\d và năm học|\d\d và năm 20\d\d", phrase)
+    if not matches or names_both_kinds or match_start(_CITES_OTHER_PAPER, phrase):
         return None
     return int(f"20{matches[0][1]}")
 
 
 def split_awards(text: str) -> list[str]:
     """Split a cell such as “LĐTT, Giấy khen của Sở Văn hóa, Thể thao và Du lịch” into awards."""
-    first, *rest = re.split(r"(\s*[,;+&/\n]\s*| và | - )", text)
-    awards = [first]
-    for separator, piece in zip(rest[::2], rest[1::2], strict=True):
+    first_piece, *separators_and_pieces = re.split(r"(\s*[,;+&/\n]\s*| và | - )", text)
+    awards = [first_piece]
+    for separator, piece in zip(separators_and_pieces[::2], separators_and_pieces[1::2], strict=True):
         if get_label_if_names_award(piece) and get_label_if_names_award(awards[-1]):
             awards.append(piece)
         else:

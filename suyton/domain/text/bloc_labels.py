@@ -20,8 +20,8 @@ def read_bloc_name_from_label(label: str) -> str:
 
 def guess_bloc_leader_or_deputy(text: str) -> str:
     """Guess `leader` or `deputy` from a remark such as “Cụm phó năm 2026”."""
-    positions = {
+    patterns_by_position = {
         "deputy": r"(đơn vị )?((khối|cụm) phó|phó( trưởng)?( khối| cụm|$)|kp$)",
         "leader": r"(đơn vị )?((khối|cụm) trưởng|trưởng( khối| cụm|$)|kt$)",
     }
-    return find_key_by_start(positions, normalize_phrase(text))
+    return find_key_by_start(patterns_by_position, normalize_phrase(text))

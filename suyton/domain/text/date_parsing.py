@@ -34,11 +34,11 @@ class DayOrder(StrEnum):
 
 def _split_numbers(text: str) -> tuple[list[str], int]:
     """Return a date's numbers, and the number of its named month or 0. A text with other words gives no numbers."""
-    words = _FILLERS.sub(" ", fold_for_search(text[:100]))
-    name = _MONTH_NAME.search(words)
-    rest = _MONTH_NAME.sub(" ", words, count=1)
-    numbers = [] if re.search("[a-z]", rest) else re.findall(r"[0-9]+", rest)
-    return numbers, _MONTHS.index(name[1]) + 1 if name else 0
+    date_text = _FILLERS.sub(" ", fold_for_search(text[:100]))
+    month_match = _MONTH_NAME.search(date_text)
+    text_without_month = _MONTH_NAME.sub(" ", date_text, count=1)
+    numbers = [] if re.search("[a-z]", text_without_month) else re.findall(r"[0-9]+", text_without_month)
+    return numbers, _MONTHS.index(month_match[1]) + 1 if month_match else 0
 
 
 def split_day_and_month(text: str) -> tuple[int, int] | None:
@@ -49,20 +49,20 @@ def split_day_and_month(text: str) -> tuple[int, int] | None:
 
 def decide_day_order(texts: Iterable[str]) -> DayOrder | None:
     """Infer a column's order of day and month from its unambiguous dates; return None if it has none."""
-    pairs = list(filter(None, map(split_day_and_month, texts)))
-    day_first = sum(second <= len(_MONTHS) < first for first, second in pairs)
-    month_first = sum(first <= len(_MONTHS) < second for first, second in pairs)
-    if not (day_first or month_first):
+    number_pairs = list(filter(None, map(split_day_and_month, texts)))
+    day_first_count = sum(second <= len(_MONTHS) < first for first, second in number_pairs)
+    month_first_count = sum(first <= len(_MONTHS) < second for first, second in number_pairs)
+    if not (day_first_count or month_first_count):
         return None
-    if _STRAY_SHARE * min(day_first, month_first) >= day_first + month_first:
+    if _STRAY_SHARE * min(day_first_count, month_first_count) >= day_first_count + month_first_count:
         return DayOrder.MIXED
-    return DayOrder.DAY_FIRST if day_first > month_first else DayOrder.MONTH_FIRST
+    return DayOrder.DAY_FIRST if day_first_count > month_first_count else DayOrder.MONTH_FIRST
 
 
 def is_day_order_ambiguous(text: str) -> bool:
     """Return whether a date means different days when read day first and month first."""
-    pair = split_day_and_month(text)
-    return pair is not None and pair[0] != pair[1] and max(pair) <= len(_MONTHS)
+    numbers = split_day_and_month(text)
+    return numbers is not None and numbers[0] != numbers[1] and max(numbers) <= len(_MONTHS)
 
 
 def swap_day_and_month(text: str) -> str:
@@ -132,8 +132,8 @@ def expand_year(two_digits: int, last_year: int) -> int:
 def read_birth(text: str, today: date) -> Reading:
     """Parse a date of birth. If the text has only a year, or a month and year, keep only the year."""
     last_year = today.year - _LEAST_AGE
-    if alone := _YEAR_ALONE.fullmatch(_FILLERS.sub(" ", fold_for_search(text[:100]))):
-        return Read(alone[1]) if _EARLIEST_BIRTH.year <= int(alone[1]) <= last_year else NotUnderstood()
+    if year_match := _YEAR_ALONE.fullmatch(_FILLERS.sub(" ", fold_for_search(text[:100]))):
+        return Read(year_match[1]) if _EARLIEST_BIRTH.year <= int(year_match[1]) <= last_year else NotUnderstood()
     if re.fullmatch("[0-9]{2}", text) and int(text):
         return Guessed(str(expand_year(int(text), last_year)))
     return read_day(text, _EARLIEST_BIRTH, date(last_year, 12, 31))

@@ -58,15 +58,15 @@ _WORKER = (
 )
 
 
-def guess_occupation(post: str) -> str:
+def guess_occupation(job_title: str) -> str:
     """Guess the occupation from a job title such as “Bác sĩ, Trưởng khoa Nội”.
 
     “Giám đốc” (director) alone is ambiguous: a director may head a department or a company.
     """
-    words = normalize_phrase(post, _POST_ABBREVIATIONS)
-    if occupation := find_key_by_start(_OCCUPATIONS, words):
+    phrase = normalize_phrase(job_title, _POST_ABBREVIATIONS)
+    if occupation := find_key_by_start(_OCCUPATIONS, phrase):
         return occupation
-    is_worker = match_start(_WORKER, words) and not match_start(_DIRECTOR, words)
+    is_worker = match_start(_WORKER, phrase) and not match_start(_DIRECTOR, phrase)
     return Occupation.WORKER.value if is_worker else ""
 
 

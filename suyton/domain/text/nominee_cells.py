@@ -50,18 +50,18 @@ def split_person_cell(text: str) -> PersonCell:
     text = strip_leading_titles(text[courtesy_match.end() if courtesy_match else 0 :])
 
     name, text_after_name = split_at_first_separator(text)
-    post = re.sub(r"(?i)^\W*chức vụ:? ", "", text_after_name)
-    is_workplace = post and is_unit_name(split_at_first_separator(post)[0])
-    if (is_job_title(post) or is_workplace) and " " in name and not names_another_person(post):
-        return PersonCell(strip_trailing_titles(name), honorific, post)
+    job_title = re.sub(r"(?i)^\W*chức vụ:? ", "", text_after_name)
+    is_workplace = job_title and is_unit_name(split_at_first_separator(job_title)[0])
+    if (is_job_title(job_title) or is_workplace) and " " in name and not names_another_person(job_title):
+        return PersonCell(strip_trailing_titles(name), honorific, job_title)
     return PersonCell(strip_trailing_titles(text), honorific, "")
 
 
-def names_another_person(beside: str) -> bool:
+def names_another_person(text_beside_name: str) -> bool:
     """Return whether the text beside a name has a second person, such as “Bác sĩ; DS. Hà Thị Tư”."""
     parts = (
         strip_leading_titles(strip_honorific(strip_leading_titles(part.strip(" .-–"))))
-        for part in re.split(r"[,;\n]| và | [-–] ", beside)
+        for part in re.split(r"[,;\n]| và | [-–] ", text_beside_name)
     )
     return any(
         is_single_person_name(part)
@@ -125,16 +125,16 @@ _UNITS_WITHOUT_ACCENTS = r"sở|trường|bệnh viện|trung tâm|văn phòng"
 @lru_cache(CACHED_TEXTS)
 def guess_subject_kind(name: str) -> str:
     """Guess from its name that a nominee is a household, an enterprise or another collective."""
-    words = normalize_phrase(name)
-    if match_start(r"\w+ (văn|thị) (?!hóa|phòng|thư|nghệ|học|trấn|trường|xã)\w+", words):
+    phrase = normalize_phrase(name)
+    if match_start(r"\w+ (văn|thị) (?!hóa|phòng|thư|nghệ|học|trấn|trường|xã)\w+", phrase):
         return ""  # a person whose family name is also a noun, such as Ban or Đoàn
-    if words.isascii() and is_single_person_name(name) and has_common_family_name(name):
+    if phrase.isascii() and is_single_person_name(name) and has_common_family_name(name):
         return ""  # Hồ or Hộ, Trương or Trường
 
-    if subject_kind := find_key_by_start(_SUBJECTS, words):
+    if subject_kind := find_key_by_start(_SUBJECTS, phrase):
         return subject_kind
-    is_person = words.startswith("đoàn ") and is_person_name(name)
-    is_unit = guess_unit_kind(name) or match_start(_UNITS_WITHOUT_ACCENTS, words)
+    is_person = phrase.startswith("đoàn ") and is_person_name(name)
+    is_unit = guess_unit_kind(name) or match_start(_UNITS_WITHOUT_ACCENTS, phrase)
     return SubjectKind.COLLECTIVE.value if is_unit and not is_person else ""
 
 
@@ -151,8 +151,8 @@ _PLACE = re.compile(
 
 def is_place_name(text: str) -> bool:
     """Return whether a cell begins as an address does: with “Xã An Lạc” or “Tổ 5”, but not with “Thôn văn hóa”."""
-    place = _PLACE.match(text)
-    return place is not None and not (place[1] or "").islower()
+    place_match = _PLACE.match(text)
+    return place_match is not None and not (place_match[1] or "").islower()
 
 
 def is_person_rather_than_unit(text: str) -> bool:
@@ -171,20 +171,20 @@ _AFTER_KIND = r"( (\d+|gồm|có \d+|đề nghị|được)\b.*)?$"
 
 def read_subject_kind_label(label: str) -> str:
     """Return the kind of nominee that a label such as “Tập thể (03)” or “Tên tập thể” names."""
-    labels = {kind: _BEFORE_KIND + words + _AFTER_KIND for kind, words in _KIND_LABELS.items()}
-    return find_key_by_start(labels, normalize_award_phrase(label))
+    patterns_by_kind = {kind: _BEFORE_KIND + kind_label + _AFTER_KIND for kind, kind_label in _KIND_LABELS.items()}
+    return find_key_by_start(patterns_by_kind, normalize_award_phrase(label))
 
 
-def read_subject_kind(name: str, stated: str = "") -> Reading:
-    """Read whether a name is a person's, a household's or a collective's; ``stated`` is what the spreadsheet says."""
+def read_subject_kind(name: str, stated_kind: str = "") -> Reading:
+    """Read whether a name is a person's, a household's or a collective's; the spreadsheet may state the kind too."""
     person_cell = split_person_cell(name)
     kind_by_name = "" if person_cell.honorific else guess_subject_kind(name)
     is_person = not kind_by_name and bool(person_cell.honorific or has_common_family_name(person_cell.name))
 
-    if stated:
+    if stated_kind:
         is_plainly_person = is_person and len(person_cell.name.split()) > 2 and is_person_name(name)
-        is_contradicted = kind_by_name if stated == SubjectKind.INDIVIDUAL else is_plainly_person
-        return NotUnderstood() if is_contradicted and stated != SubjectKind.HOUSEHOLD else Read(stated)
+        is_contradicted = kind_by_name if stated_kind == SubjectKind.INDIVIDUAL else is_plainly_person
+        return NotUnderstood() if is_contradicted and stated_kind != SubjectKind.HOUSEHOLD else Read(stated_kind)
     if kind_by_name or is_person:
         return Read(kind_by_name or SubjectKind.INDIVIDUAL.value)
     return Guessed(SubjectKind.INDIVIDUAL.value) if is_person_name(name) else NotUnderstood()

@@ -31,8 +31,8 @@ def normalize_phrase(text: str, abbreviations: Mapping[str, str] | None = None) 
     words = re.findall(r"\w+", _unify_spelling(text[:MAX_PHRASE_LENGTH].casefold()))
     if not abbreviations:
         return " ".join(words)
-    long = _unify_spelling(" ".join(abbreviations.get(word.replace("đ", "d"), word) for word in words))
-    return fold_for_search(long) if "".join(words).isascii() else long
+    expanded_phrase = _unify_spelling(" ".join(abbreviations.get(word.replace("đ", "d"), word) for word in words))
+    return fold_for_search(expanded_phrase) if "".join(words).isascii() else expanded_phrase
 
 
 @cache
@@ -43,8 +43,8 @@ def compile_phrase(pattern: str, *, without_accents: bool = False) -> re.Pattern
     return re.compile(unified_pattern)
 
 
-def _compile_with_or_without_accents(pattern: str, words: str) -> re.Pattern[str]:
-    return compile_phrase(pattern, without_accents=words.isascii())
+def _compile_with_or_without_accents(pattern: str, phrase: str) -> re.Pattern[str]:
+    return compile_phrase(pattern, without_accents=phrase.isascii())
 
 
 def find_code_by_label_words(codes_by_label: Mapping[str, str], text: str) -> str:
@@ -59,28 +59,28 @@ def find_code_by_label_words(codes_by_label: Mapping[str, str], text: str) -> st
     return codes.pop() if len(codes) == 1 else ""
 
 
-def match_start(pattern: str, words: str) -> re.Match[str] | None:
+def match_start(pattern: str, phrase: str) -> re.Match[str] | None:
     """Match whole words at the beginning of a normalized phrase."""
-    return _compile_with_or_without_accents(rf"(?:{pattern})\b", words).match(words)
+    return _compile_with_or_without_accents(rf"(?:{pattern})\b", phrase).match(phrase)
 
 
-def match_whole(pattern: str, words: str) -> re.Match[str] | None:
-    return _compile_with_or_without_accents(pattern, words).fullmatch(words)
+def match_whole(pattern: str, phrase: str) -> re.Match[str] | None:
+    return _compile_with_or_without_accents(pattern, phrase).fullmatch(phrase)
 
 
-def find_all(pattern: str, words: str) -> list[re.Match[str]]:
+def find_all(pattern: str, phrase: str) -> list[re.Match[str]]:
     """List the whole-word matches of a pattern in a normalized phrase."""
-    return list(_compile_with_or_without_accents(rf"\b(?:{pattern})\b", words).finditer(words))
+    return list(_compile_with_or_without_accents(rf"\b(?:{pattern})\b", phrase).finditer(phrase))
 
 
-def strip_start(pattern: str, words: str) -> str:
-    match = match_start(pattern, words)
-    return words[match.end() :].lstrip() if match else words
+def strip_start(pattern: str, phrase: str) -> str:
+    match = match_start(pattern, phrase)
+    return phrase[match.end() :].lstrip() if match else phrase
 
 
-def find_key_by_start(patterns: Mapping[str, str], words: str) -> str:
+def find_key_by_start(patterns_by_key: Mapping[str, str], phrase: str) -> str:
     """Return the key of the first pattern that matches the beginning of a normalized phrase, or ""."""
-    return next((str(key) for key, pattern in patterns.items() if match_start(pattern, words)), "")
+    return next((str(key) for key, pattern in patterns_by_key.items() if match_start(pattern, phrase)), "")
 
 
 def split_at_first_separator(text: str) -> tuple[str, str]:

@@ -13,12 +13,12 @@ _STORED_SCORE = re.compile(r"\d+\.\d+(?= → )|(?<=→ )\d+\.\d+|(?<=: )\d+\.\d+
 def parse_points(text: str) -> Decimal | None:
     """Parse `96,5`, `96.5` or `1.000`; return None for any other text."""
     number_text = text.replace(" ", "")
-    if thousands := _THOUSANDS.fullmatch(number_text):
-        number_text = "".join(thousands.groups(""))
+    if thousands_match := _THOUSANDS.fullmatch(number_text):
+        number_text = "".join(thousands_match.groups(""))
     number_text = number_text.replace(",", ".")
     return Decimal(number_text) if _NUMBER.fullmatch(number_text) else None
 
 
 def format_stored_scores(text: str, format_number: Callable[[Decimal], str]) -> str:
     """Format the scores in an audit fact such as `Unit: 95.5 → 96.0` or `Unit: 95.5`, for a reader's language."""
-    return _STORED_SCORE.sub(lambda found: format_number(Decimal(found[0]).normalize()), text)
+    return _STORED_SCORE.sub(lambda match: format_number(Decimal(match[0]).normalize()), text)

@@ -45,9 +45,9 @@ _ASIDE = (
 
 @lru_cache(CACHED_TEXTS)
 def says_revoked(text: str) -> bool:
-    words = normalize_phrase(text)
-    is_name = words.isascii() and len(words.split()) > 1 and text.istitle()  # “Le Van Huy”
-    return bool(find_all(_REVOKED, _drop_aside(words))) and not is_name
+    phrase = normalize_phrase(text)
+    is_name = phrase.isascii() and len(phrase.split()) > 1 and text.istitle()  # “Le Van Huy”
+    return bool(find_all(_REVOKED, _drop_aside(phrase))) and not is_name
 
 
 @lru_cache(CACHED_TEXTS)
@@ -62,6 +62,6 @@ def says_not_granted(text: str) -> bool:
     return says_refused(text) or bool(find_all(_PROPOSED, _drop_aside(normalize_award_phrase(text))))
 
 
-def _drop_aside(words: str) -> str:
-    asides = find_all(_ASIDE, words)
-    return words[: asides[0].start()].rstrip() if asides else words
+def _drop_aside(phrase: str) -> str:
+    asides = find_all(_ASIDE, phrase)
+    return phrase[: asides[0].start()].rstrip() if asides else phrase

@@ -69,27 +69,29 @@ def create_bloc(bloc: Bloc, blocs: Iterable[Bloc], standing_body_id: str, act: A
     if any(bloc.id == other_bloc.id or is_same_name(bloc.name, other_bloc.name) for other_bloc in blocs):
         raise NameTaken(name=bloc.name)
 
-    facts = {"new_name": bloc.name}
+    details = {"new_name": bloc.name}
     entry = build_audit_entry(
-        permission, act, format_bloc_chain_name(bloc.id), BlocYearStage.NEW, BlocYearStage.PLANNED, facts
+        permission, act, format_bloc_chain_name(bloc.id), BlocYearStage.NEW, BlocYearStage.PLANNED, details
     )
     return Step(bloc, entry)
 
 
 def get_or_derive_bloc_year(
-    bloc_id: str, year: int, years: Sequence[BlocYear], units: UnitHistories, day: date
+    bloc_id: str, year: int, bloc_years: Sequence[BlocYear], units: UnitHistories, day: date
 ) -> BlocYear:
     """Return the bloc's stored year, or derive one from the latest earlier year.
 
     A derived year keeps the members that still exist. It suggests the earlier deputy as leader if that unit is
     still a member.
     """
-    stored_year = next((bloc_year for bloc_year in years if bloc_year.year == year), None)
+    stored_year = next((bloc_year for bloc_year in bloc_years if bloc_year.year == year), None)
     if stored_year is not None:
         return stored_year
 
     latest_year = max(
-        (bloc_year for bloc_year in years if bloc_year.year < year), key=lambda bloc_year: bloc_year.year, default=None
+        (bloc_year for bloc_year in bloc_years if bloc_year.year < year),
+        key=lambda bloc_year: bloc_year.year,
+        default=None,
     )
     if latest_year is None:
         return BlocYear(bloc_id=bloc_id, year=year, leader_unit_id="", deputy_unit_id="", member_unit_ids=())
@@ -100,67 +102,68 @@ def get_or_derive_bloc_year(
 
 
 def list_members_leader_first(bloc_year: BlocYear) -> tuple[str, ...]:
-    members = bloc_year.member_unit_ids
-    if bloc_year.leader_unit_id not in members:
-        return members
-    position = members.index(bloc_year.leader_unit_id)
-    return (*members[position:], *members[:position])
+    member_ids = bloc_year.member_unit_ids
+    if bloc_year.leader_unit_id not in member_ids:
+        return member_ids
+    position = member_ids.index(bloc_year.leader_unit_id)
+    return (*member_ids[position:], *member_ids[:position])
 
 
-def list_active_members(year: BlocYear, units: UnitHistories, day: date) -> tuple[str, ...]:
+def list_active_members(bloc_year: BlocYear, units: UnitHistories, day: date) -> tuple[str, ...]:
     """List the members that have not ended by ``day``, in the order of the founding decision."""
-    return tuple(unit_id for unit_id in year.member_unit_ids if units.get_history(unit_id).is_active_on(day))
+    return tuple(unit_id for unit_id in bloc_year.member_unit_ids if units.get_history(unit_id).is_active_on(day))
 
 
 def set_bloc_leaders_and_members(
-    plan: BlocYear,
+    bloc_year: BlocYear,
     units: UnitHistories,
     stage: BlocYearStage,
     role_scopes: Scopes,
     act: Act,
-    other_bloc_members: Collection[str] = (),
+    other_blocs_unit_ids: Collection[str] = (),
 ) -> Step[BlocYear]:
-    """Set a bloc's leader, deputy and members for a year, as given in ``plan``.
+    """Set a bloc's leader, deputy and members for a year.
 
-    Raises NotAuthorised, WrongStage (the year's round is open), LeaderIsAlsoDeputy, NotAMember, UnitMerged or UnitDissolved
-    (of leader or deputy), MemberElsewhere, or ChangeGivesOwnRole if the actor would become leader or deputy.
+    Raises NotAuthorised, WrongStage (the year's round is open), LeaderIsAlsoDeputy, NotAMember, UnitMerged or
+    UnitDissolved (of leader or deputy), MemberElsewhere, or ChangeGivesOwnRole if the actor would become leader or
+    deputy.
     """
     permission = PROCEDURE.permit(BlocAct.ROTATE, stage, act.actor, role_scopes, act.at)
-    check_bloc_year(plan, units, act, other_bloc_members)
-    chain = format_bloc_chain_name(plan.bloc_id)
-    return Step(plan, build_audit_entry(permission, act, chain, stage, stage, build_bloc_year_facts(plan)))
+    check_bloc_year(bloc_year, units, act, other_blocs_unit_ids)
+    chain = format_bloc_chain_name(bloc_year.bloc_id)
+    return Step(bloc_year, build_audit_entry(permission, act, chain, stage, stage, build_bloc_year_facts(bloc_year)))
 
 
-def build_bloc_year_facts(plan: BlocYear) -> dict[str, str]:
+def build_bloc_year_facts(bloc_year: BlocYear) -> dict[str, str]:
     return {
-        "year": str(plan.year),
-        "leader": plan.leader_unit_id,
-        "deputy": plan.deputy_unit_id,
-        "member_units": ", ".join(plan.member_unit_ids),
+        "year": str(bloc_year.year),
+        "leader": bloc_year.leader_unit_id,
+        "deputy": bloc_year.deputy_unit_id,
+        "member_units": ", ".join(bloc_year.member_unit_ids),
     }
 
 
-def check_bloc_year(plan: BlocYear, units: UnitHistories, act: Act, other_bloc_members: Collection[str]) -> None:
-    leader_unit_id = plan.leader_unit_id
-    deputy_unit_id = plan.deputy_unit_id
+def check_bloc_year(bloc_year: BlocYear, units: UnitHistories, act: Act, other_blocs_unit_ids: Collection[str]) -> None:
+    leader_unit_id = bloc_year.leader_unit_id
+    deputy_unit_id = bloc_year.deputy_unit_id
     if leader_unit_id == deputy_unit_id:
         raise LeaderIsAlsoDeputy()
 
     day = to_local_date(act.at)
     for unit_id in (leader_unit_id, deputy_unit_id):
         units.check_active(unit_id, day)
-        if unit_id not in plan.member_unit_ids:
+        if unit_id not in bloc_year.member_unit_ids:
             raise NotAMember(unit=units.get_history(unit_id).name_on(day))
-    for unit_id in plan.member_unit_ids:
-        if unit_id in other_bloc_members:
+    for unit_id in bloc_year.member_unit_ids:
+        if unit_id in other_blocs_unit_ids:
             raise MemberElsewhere(unit=units.get_history(unit_id).name_on(day))
-    _check_actor_gains_no_leader_role(plan, units, act)
+    _check_actor_gains_no_leader_role(bloc_year, units, act)
 
 
-def _check_actor_gains_no_leader_role(plan: BlocYear, units: UnitHistories, act: Act) -> None:
+def _check_actor_gains_no_leader_role(bloc_year: BlocYear, units: UnitHistories, act: Act) -> None:
     actor = act.actor.without_inherited_roles()
-    scope_id = build_bloc_year_scope(plan.bloc_id, plan.year)
-    for role, unit_id in ((Role.BLOC_LEADER, plan.leader_unit_id), (Role.BLOC_DEPUTY, plan.deputy_unit_id)):
-        is_officer = actor.holds_during(Role.UNIT_OFFICER, unit_id, act.at, None)
-        if is_officer and not actor.holds_during(role, scope_id, act.at, None):
+    scope_id = build_bloc_year_scope(bloc_year.bloc_id, bloc_year.year)
+    for role, unit_id in ((Role.BLOC_LEADER, bloc_year.leader_unit_id), (Role.BLOC_DEPUTY, bloc_year.deputy_unit_id)):
+        is_officer = actor.holds_during(Role.UNIT_OFFICER, unit_id, since=act.at, until=None)
+        if is_officer and not actor.holds_during(role, scope_id, since=act.at, until=None):
             raise ChangeGivesOwnRole(unit=units.get_history(unit_id).name_on(to_local_date(act.at)))

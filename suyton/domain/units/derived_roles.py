@@ -42,7 +42,7 @@ def derive_merged_province_roles(
 
 
 def derive_bloc_roles(
-    appointments: Iterable[Appointment], years: Iterable[BlocYear], units: UnitHistories = UnitHistories()
+    appointments: Iterable[Appointment], bloc_years: Iterable[BlocYear], units: UnitHistories = UnitHistories()
 ) -> tuple[Appointment, ...]:
     """Derive yearly bloc leader and deputy appointments from a user's unit officer roles.
 
@@ -51,14 +51,14 @@ def derive_bloc_roles(
     """
     officer_appointments = [appointment for appointment in appointments if appointment.role is Role.UNIT_OFFICER]
     bloc_appointments = []
-    for bloc_year in years:
+    for bloc_year in bloc_years:
         leader_id = bloc_year.leader_unit_id
         deputy_id = bloc_year.deputy_unit_id
-        posts = [(Role.BLOC_LEADER, leader_id, _EVER), (Role.BLOC_DEPUTY, deputy_id, _EVER)]
+        leading_roles = [(Role.BLOC_LEADER, leader_id, _EARLIEST_TIME), (Role.BLOC_DEPUTY, deputy_id, _EARLIEST_TIME)]
         if vacant_from := _find_time_of_leaving(units, bloc_year, leader_id):
-            posts.append((Role.BLOC_LEADER, deputy_id, vacant_from))
+            leading_roles.append((Role.BLOC_LEADER, deputy_id, vacant_from))
 
-        for role, unit_id, held_from in posts:
+        for role, unit_id, held_from in leading_roles:
             for appointment in officer_appointments:
                 if appointment.scope_id != unit_id:
                     continue
@@ -74,13 +74,15 @@ def derive_bloc_roles(
     return tuple(bloc_appointments)
 
 
-_EVER = datetime.min.replace(tzinfo=UTC)
+_EARLIEST_TIME = datetime.min.replace(tzinfo=UTC)
 
 
-def _find_time_of_leaving(units: UnitHistories, year: BlocYear, unit_id: str) -> datetime | None:
-    ending = units.by_id[unit_id].ending if unit_id in units.by_id else None
+def _find_time_of_leaving(units: UnitHistories, bloc_year: BlocYear, unit_id: str) -> datetime | None:
+    closure = units.by_id[unit_id].ending if unit_id in units.by_id else None
     return (
-        local_midnight_in_utc(ending.ended_on) if ending and ending.successor_id not in year.member_unit_ids else None
+        local_midnight_in_utc(closure.ended_on)
+        if closure and closure.successor_id not in bloc_year.member_unit_ids
+        else None
     )
 
 

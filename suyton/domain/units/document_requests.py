@@ -27,13 +27,13 @@ class EnterOffice(OwnOffice, OnProvinceSettings):
     refusals = [errors.SymbolFaulty, errors.PeriodReversed, errors.BasesMissing, errors.TemplateFailed]
 
     def apply_change(self, case: ProvinceSettings, act: Act, rulebook: Rulebook) -> Change[ProvinceSettings]:
-        old_papers = case.papers or OwnPapers()
-        office = OwnOffice(
+        old_settings = case.papers or OwnPapers()
+        letterhead = OwnOffice(
             **{office_field.name: getattr(self, office_field.name) for office_field in fields(OwnOffice)}
         )
-        changed_fields = office.find_changed_fields(old_papers.office)
-        facts = {name: format_letterhead_setting(value) for name, value in changed_fields.items()}
-        return Change(replace(case, papers=replace(old_papers, office=office)), facts)
+        changed_fields = letterhead.find_changed_fields(old_settings.office)
+        details = {name: format_letterhead_setting(value) for name, value in changed_fields.items()}
+        return Change(replace(case, papers=replace(old_settings, office=letterhead)), details)
 
 
 def format_letterhead_setting(value: object) -> str:
@@ -59,10 +59,10 @@ class UseTemplate(OnProvinceSettings):
     def apply_change(self, case: ProvinceSettings, act: Act, rulebook: Rulebook) -> Change[ProvinceSettings]:
         if self.template is None:
             raise errors.DossierIncomplete(missing="draft_template")
-        before = case.papers or OwnPapers()
-        templates = {**before.templates, self.draft.value: self.template}
-        papers = replace(before, templates=templates)
-        return Change(replace(case, papers=papers), {"draft": self.draft.value})
+        old_settings = case.papers or OwnPapers()
+        templates = {**old_settings.templates, self.draft.value: self.template}
+        new_settings = replace(old_settings, templates=templates)
+        return Change(replace(case, papers=new_settings), {"draft": self.draft.value})
 
 
 class DropTemplate(OnProvinceSettings):
@@ -73,10 +73,10 @@ class DropTemplate(OnProvinceSettings):
     example = {"draft": "submission_letter"}
 
     def apply_change(self, case: ProvinceSettings, act: Act, rulebook: Rulebook) -> Change[ProvinceSettings]:
-        old_papers = case.papers or OwnPapers()
-        templates = {name: template for name, template in old_papers.templates.items() if name != self.draft}
-        papers = replace(old_papers, templates=templates)
-        return Change(replace(case, papers=papers), {"draft": self.draft.value})
+        old_settings = case.papers or OwnPapers()
+        templates = {name: template for name, template in old_settings.templates.items() if name != self.draft}
+        new_settings = replace(old_settings, templates=templates)
+        return Change(replace(case, papers=new_settings), {"draft": self.draft.value})
 
 
 class ContinueNumbers(OnProvinceSettings):
@@ -103,9 +103,9 @@ class ShareRegister(OnProvinceSettings):
     example = {"is_shared": True}
 
     def apply_change(self, case: ProvinceSettings, act: Act, rulebook: Rulebook) -> Change[ProvinceSettings]:
-        papers = replace(case.papers or OwnPapers(), is_register_shared=self.is_shared)
-        facts = {"is_shared": "yes" if self.is_shared else "no"}
-        return Change(replace(case, papers=papers), facts)
+        new_settings = replace(case.papers or OwnPapers(), is_register_shared=self.is_shared)
+        details = {"is_shared": "yes" if self.is_shared else "no"}
+        return Change(replace(case, papers=new_settings), details)
 
 
 class ShiftPrint(OnProvinceSettings):
@@ -127,8 +127,8 @@ class ShiftPrint(OnProvinceSettings):
             raise errors.PrintTooFar(most=MAX_PRINT_SHIFT_MM)
         if self.award_id:
             rulebook.award(self.award_id)
-        before = case.papers or OwnPapers()
+        old_settings = case.papers or OwnPapers()
         offset = PrintShift(self.shift_right, self.shift_down)
-        papers = replace(before, shifts={**before.shifts, self.award_id: offset})
-        facts = {"award_id": self.award_id, "shift_right": str(self.shift_right), "shift_down": str(self.shift_down)}
-        return Change(replace(case, papers=papers), drop_empty_values(facts))
+        new_settings = replace(old_settings, shifts={**old_settings.shifts, self.award_id: offset})
+        details = {"award_id": self.award_id, "shift_right": str(self.shift_right), "shift_down": str(self.shift_down)}
+        return Change(replace(case, papers=new_settings), drop_empty_values(details))

@@ -31,7 +31,10 @@ class OwnBasis:
 
 @dataclass(frozen=True)
 class OwnOffice:
-    """The letterhead and footer of a province's documents. An empty field uses the default."""
+    """The province's own letterhead and footer.
+
+    An empty field uses the default; ``standing_…`` is the standing body's.
+    """
 
     place_name: str = ""
     """The place printed before the date, such as ``Bắc Kạn``."""
@@ -61,20 +64,22 @@ class OwnOffice:
         values = {office_field.name: getattr(self, office_field.name) for office_field in fields(OwnOffice)}
         return {name: value for name, value in values.items() if value != getattr(before, name)}
 
-    def extract_overrides(self, defaults: "OwnOffice", displayed: "OwnOffice", stored: "OwnOffice") -> "OwnOffice":
+    def extract_overrides(
+        self, defaults: "OwnOffice", displayed_settings: "OwnOffice", stored_settings: "OwnOffice"
+    ) -> "OwnOffice":
         """Reduce a submitted form to the province's own overrides.
 
-        A field unchanged from ``displayed`` keeps its ``stored`` value. A field changed to its default is left empty.
+        A field that is as it was displayed keeps its stored value. A field changed to its default is left empty.
         """
         overrides = {}
-        for name, value in self.find_changed_fields(displayed).items():
+        for name, value in self.find_changed_fields(displayed_settings).items():
             is_default = value == getattr(defaults, name)
             overrides[name] = type(value)() if is_default else value
-        return replace(stored, **overrides)
+        return replace(stored_settings, **overrides)
 
 
-def signature_picture_path(holder: str) -> str:
-    return f"pictures/{holder.replace(':', '_')}.png"
+def signature_picture_path(holder_id: str) -> str:
+    return f"pictures/{holder_id.replace(':', '_')}.png"
 
 
 @dataclass(frozen=True)

@@ -56,7 +56,7 @@ class Seat:
     account_id: str
     name: str
     post: str
-    """``chair``, ``vice_chair``, ``secretary`` or ``member``."""
+    """The position on the council: ``chair``, ``vice_chair``, ``secretary`` or ``member``."""
     on_committee: bool = False
     """Whether the member also sits on the council's standing committee."""
     votes: bool = True
@@ -161,7 +161,9 @@ class UnitHistory:
     unit_id: str
     founding_name: str
     names: tuple[UnitName, ...] = ()
+    """The later names, oldest first."""
     ending: UnitEnding | None = None
+    """The closure: the unit's merger or dissolution, if one is recorded."""
     founding_short_name: str = ""
     kind: UnitKind | None = None
     parent_id: str = ""
@@ -201,8 +203,8 @@ class UnitHistories:
 
     def map_endings(self, unit_ids: Iterable[str], day: date) -> dict[str, date]:
         """Map each of these units that was merged or dissolved by ``day`` to the day on which that took effect."""
-        endings = ((unit_id, self.by_id[unit_id].ending) for unit_id in unit_ids if unit_id in self.by_id)
-        return {unit_id: ending.ended_on for unit_id, ending in endings if ending and ending.ended_on <= day}
+        closures = ((unit_id, self.by_id[unit_id].ending) for unit_id in unit_ids if unit_id in self.by_id)
+        return {unit_id: closure.ended_on for unit_id, closure in closures if closure and closure.ended_on <= day}
 
     def find_kind(self, unit_id: str) -> UnitKind | None:
         return self.by_id[unit_id].kind if unit_id in self.by_id else None

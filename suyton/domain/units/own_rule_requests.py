@@ -32,15 +32,16 @@ class OnOwnRules(OnProvinceSettings):
     """The editions for new cases before and after this act."""
 
     @abstractmethod
-    def apply_to_own_rules(self, own_rules: OwnRules) -> Change[OwnRules]: ...
+    def apply_to_own_rules(self, province_rules: OwnRules) -> Change[OwnRules]: ...
 
     def apply_change(self, case: ProvinceSettings, act: Act, rulebook: Rulebook) -> Change[ProvinceSettings]:
         change = self.apply_to_own_rules(case.rules)
-        facts = {**change.facts, "edition_before": self.editions[0], "edition": self.editions[1]}
-        return Change(replace(case, rules=change.state), drop_empty_values(facts))
+        old_edition_id, new_edition_id = self.editions
+        details = {**change.facts, "edition_before": old_edition_id, "edition": new_edition_id}
+        return Change(replace(case, rules=change.state), drop_empty_values(details))
 
 
-def _build_legal_source_facts(source: str, *, is_checked: bool) -> dict[str, str]:
+def _build_legal_source_details(source: str, *, is_checked: bool) -> dict[str, str]:
     return {"source": source, "checked": "confirmed" if is_checked else "unconfirmed"}
 
 
@@ -72,16 +73,16 @@ class SetRule(OnOwnRules):
     ]
 
     @property
-    def own(self) -> OwnRule:
+    def province_rule(self) -> OwnRule:
         citation = Citation(self.source, self.is_checked)
         rule, value = move_wage_date_to_path(self.rule, self.value)
         return OwnRule(rule=rule, award_id=self.award_id, value=value, citation=citation, note=self.remark)
 
-    def apply_to_own_rules(self, own_rules: OwnRules) -> Change[OwnRules]:
-        facts = {"own_rule": self.rule, "award": self.award_id, "own_value": ", ".join(self.value)}
+    def apply_to_own_rules(self, province_rules: OwnRules) -> Change[OwnRules]:
+        details = {"own_rule": self.rule, "award": self.award_id, "own_value": ", ".join(self.value)}
         return Change(
-            own_rules.with_override(self.own),
-            facts | _build_legal_source_facts(self.source, is_checked=self.is_checked),
+            province_rules.with_override(self.province_rule),
+            details | _build_legal_source_details(self.source, is_checked=self.is_checked),
         )
 
 
@@ -116,7 +117,7 @@ class SetAllowance(AllowanceTerms, OnOwnRules):
     def rule(self) -> str:
         return f"{ALLOWANCE_RULE}.{slugify_name(self.name)}"
 
-    def apply_to_own_rules(self, own_rules: OwnRules) -> Change[OwnRules]:
+    def apply_to_own_rules(self, province_rules: OwnRules) -> Change[OwnRules]:
         check_allowance(
             Allowance(id=slugify_name(self.name), award_id=self.award_id, source=self.source, **self.get_terms())
         )
@@ -128,7 +129,7 @@ class SetAllowance(AllowanceTerms, OnOwnRules):
             is_checked=self.is_checked,
             award_id=self.award_id,
         )
-        return rule_request.apply_to_own_rules(own_rules)
+        return rule_request.apply_to_own_rules(province_rules)
 
 
 class TakeBackRule(OnOwnRules):
@@ -142,9 +143,9 @@ class TakeBackRule(OnOwnRules):
                "remark": "Quy chế mới không còn quy định"}  # fmt: skip
     refusals = [errors.RequiredRuleMissing, errors.RuleConflict]
 
-    def apply_to_own_rules(self, own_rules: OwnRules) -> Change[OwnRules]:
-        after = own_rules.without_override(own_rules.get_rule(self.rule, self.award_id))
-        return Change(after, {"own_rule": self.rule, "award": self.award_id})
+    def apply_to_own_rules(self, province_rules: OwnRules) -> Change[OwnRules]:
+        changed_rules = province_rules.without_override(province_rules.get_rule(self.rule, self.award_id))
+        return Change(changed_rules, {"own_rule": self.rule, "award": self.award_id})
 
 
 class SetAward(OnOwnRules):
@@ -185,10 +186,12 @@ class SetAward(OnOwnRules):
                "prize_multiple": "", "prize_vnd": "20000000", "award_id": ""}  # fmt: skip
     refusals = [errors.OwnAwardInvalid, errors.RuleConflict, errors.NameTaken, errors.RuleAlreadySet]
 
-    def apply_to_own_rules(self, own_rules: OwnRules) -> Change[OwnRules]:
+    def apply_to_own_rules(self, province_rules: OwnRules) -> Change[OwnRules]:
         name = " ".join(self.name_vi.split())
         award = OwnAward(
-            id=own_rules.get_award(self.award_id).id if self.award_id else own_rules.choose_new_award_id(name),
+            id=province_rules.get_award(self.award_id).id
+            if self.award_id
+            else province_rules.choose_new_award_id(name),
             name_vi=name,
             name_en=" ".join(self.name_en.split()) or name,
             category=self.category,
@@ -203,9 +206,10 @@ class SetAward(OnOwnRules):
             prize_vnd=self.prize_vnd,
             citation=Citation(self.source, self.is_checked),
         )
-        facts = {"award": award.id, "new_name": name}
+        details = {"award": award.id, "new_name": name}
         return Change(
-            own_rules.with_award(award), facts | _build_legal_source_facts(self.source, is_checked=self.is_checked)
+            province_rules.with_award(award),
+            details | _build_legal_source_details(self.source, is_checked=self.is_checked),
         )
 
 
@@ -222,12 +226,12 @@ class SetDay(OnOwnRules):
                "source": "Quyết định 40/QĐ-UBND", "is_checked": True}  # fmt: skip
     refusals = [errors.RuleAlreadySet]
 
-    def apply_to_own_rules(self, own_rules: OwnRules) -> Change[OwnRules]:
+    def apply_to_own_rules(self, province_rules: OwnRules) -> Change[OwnRules]:
         citation = Citation(self.source, self.is_checked)
-        after = own_rules.with_override(OwnDay(self.day, self.is_worked, self.occasion, citation))
-        kind = "day_worked" if self.is_worked else "day_off"
-        facts = {kind: self.day.isoformat(), "occasion": self.occasion}
-        return Change(after, facts | _build_legal_source_facts(self.source, is_checked=self.is_checked))
+        changed_rules = province_rules.with_override(OwnDay(self.day, self.is_worked, self.occasion, citation))
+        detail_name = "day_worked" if self.is_worked else "day_off"
+        details = {detail_name: self.day.isoformat(), "occasion": self.occasion}
+        return Change(changed_rules, details | _build_legal_source_details(self.source, is_checked=self.is_checked))
 
 
 class TakeBackDay(OnOwnRules):
@@ -238,9 +242,10 @@ class TakeBackDay(OnOwnRules):
     endpoint = Endpoint("/days/end", "Withdraw a provincial day off or working day")
     example = {"day": "2026-06-12", "remark": ""}
 
-    def apply_to_own_rules(self, own_rules: OwnRules) -> Change[OwnRules]:
+    def apply_to_own_rules(self, province_rules: OwnRules) -> Change[OwnRules]:
         return Change(
-            own_rules.without_override(own_rules.get_day_override(self.day)), {"day_taken_back": self.day.isoformat()}
+            province_rules.without_override(province_rules.get_day_override(self.day)),
+            {"day_taken_back": self.day.isoformat()},
         )
 
 

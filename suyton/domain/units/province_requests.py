@@ -95,13 +95,13 @@ class SeatCouncil(OnProvinceSettings):
             raise errors.NotACouncilMember()
 
         council = case.council.with_posts(self.founding_decision, self.chair, self.vice_chairs, self.committee)
-        facts = {
+        details = {
             "decision_number": self.founding_decision,
             "chair": self.chair,
             "vice_chairs": ", ".join(self.vice_chairs),
             "committee": ", ".join(self.committee),
         }
-        return Change(replace(case, council=council), drop_empty_values(facts))
+        return Change(replace(case, council=council), drop_empty_values(details))
 
 
 class DemandKeys(OnProvinceSettings):
@@ -136,23 +136,23 @@ class HandOver(OnProvinceSettings):
 
     def apply_change(self, case: ProvinceSettings, act: Act, rulebook: Rulebook) -> Change[ProvinceSettings]:
         """Record that the archive has received a year's waiting dossiers, except those that it did not take."""
-        chains_by_code = {parse_chain(chain).id: chain for chain in self.awaiting}
-        if unknown_codes := [code for code in self.not_taken if code not in chains_by_code]:
-            raise errors.Unknown(noun="dossier", id=unknown_codes[0])
-        taken_chains = tuple(chain for code, chain in chains_by_code.items() if code not in self.not_taken)
+        chains_by_case_id = {parse_chain(chain).id: chain for chain in self.awaiting}
+        if unknown_case_ids := [case_id for case_id in self.not_taken if case_id not in chains_by_case_id]:
+            raise errors.Unknown(noun="dossier", id=unknown_case_ids[0])
+        taken_chains = tuple(chain for case_id, chain in chains_by_case_id.items() if case_id not in self.not_taken)
         if not taken_chains:
             raise errors.NothingToHandOver(year=self.year)
         if self.received_on > to_local_date(act.at):
             raise errors.DayAhead(day=f"{self.received_on:%d/%m/%Y}")
 
-        facts = {
+        details = {
             "archived_year": str(self.year),
             "receipt": self.receipt,
             "received_on": self.received_on.isoformat(),
             "dossiers": str(len(taken_chains)),
         }
         handover = Handover(self.year, self.receipt, self.received_on, taken_chains)
-        return Change(replace(case, handover=handover), facts)
+        return Change(replace(case, handover=handover), details)
 
 
 REQUESTS: tuple[type[OnProvinceSettings], ...] = (

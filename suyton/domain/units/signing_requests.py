@@ -27,9 +27,9 @@ class ChooseSigningMode(OnProvinceSettings):
     example = {"signing_mode": "paper"}
 
     def apply_change(self, case: ProvinceSettings, act: Act, rulebook: Rulebook) -> Change[ProvinceSettings]:
-        before = case.papers or OwnPapers()
-        papers = replace(before, signing=before.signing.with_mode(self.signing_mode, act.at))
-        return Change(replace(case, papers=papers), {"signing_mode": self.signing_mode.value})
+        old_settings = case.papers or OwnPapers()
+        new_settings = replace(old_settings, signing=old_settings.signing.with_mode(self.signing_mode, act.at))
+        return Change(replace(case, papers=new_settings), {"signing_mode": self.signing_mode.value})
 
 
 class ChooseReviewingBodies(OnProvinceSettings):
@@ -52,15 +52,15 @@ class ChooseReviewingBodies(OnProvinceSettings):
         if len(set(body_ids)) < len(body_ids) or not names_by_id.keys() >= set(body_ids):
             raise errors.ReviewingBodyUnfit()
 
-        before = case.papers or OwnPapers()
+        old_settings = case.papers or OwnPapers()
         for body_id in body_ids:
             # A listed body's reviewers read the whole province, and nobody gives themselves that right.
             is_own_body = act.actor.holds_during(Role.DRAFT_REVIEWER, body_id, since=act.at, until=None)
-            if is_own_body and body_id not in before.reviewer_body_ids:
+            if is_own_body and body_id not in old_settings.reviewer_body_ids:
                 raise errors.ChangeGivesOwnRole(unit=names_by_id[body_id])
 
-        papers = replace(before, reviewer_body_ids=body_ids)
-        return Change(replace(case, papers=papers), {"reviewer_body_ids": ", ".join(body_ids) or "–"})
+        new_settings = replace(old_settings, reviewer_body_ids=body_ids)
+        return Change(replace(case, papers=new_settings), {"reviewer_body_ids": ", ".join(body_ids) or "–"})
 
 
 @dataclass(frozen=True)
@@ -69,7 +69,10 @@ class AuthorityPart:
 
     file: DocumentReference
     place: str
-    """Its path on every machine. Lists of one issuer, key, scope and kind share the part before the dot, and sort by age."""
+    """The file path on every machine.
+
+    Lists of one issuer, key, scope and kind share the part before the dot, and sort by age.
+    """
     issuer: str
     valid_to: str = ""
 
@@ -95,26 +98,30 @@ class EnterAuthority(OnProvinceSettings):
         if self.file is None:
             raise errors.DossierIncomplete(missing="authority")
 
-        old_papers = case.papers or OwnPapers()
-        files = dict(old_papers.files)
+        old_settings = case.papers or OwnPapers()
+        files_by_path = dict(old_settings.files)
         for part in sorted(self.parts, key=lambda part: part.place):
-            # A place is a file path. The part before its dot names the series, and a newer list sorts later.
+            # ``place`` is a file path. The part before its dot names the series, and a newer list sorts later.
             series_prefix = f"{part.place.partition('.')[0]}."
-            places_by_path = {path: self.current_places.get(path, path) for path in files}
-            replaced_places_by_path = {
-                path: place for path, place in places_by_path.items() if place.startswith(series_prefix)
+            current_paths_by_stored_path = {
+                stored_path: self.current_places.get(stored_path, stored_path) for stored_path in files_by_path
             }
-            if any(place > part.place for place in replaced_places_by_path.values()):
+            replaced_paths = {
+                stored_path: current_path
+                for stored_path, current_path in current_paths_by_stored_path.items()
+                if current_path.startswith(series_prefix)
+            }
+            if any(current_path > part.place for current_path in replaced_paths.values()):
                 raise errors.RevocationsOlder(issuer=part.issuer)
-            files = {path: file for path, file in files.items() if path not in replaced_places_by_path} | {
-                part.place: part.file
-            }
+            files_by_path = {
+                stored_path: file for stored_path, file in files_by_path.items() if stored_path not in replaced_paths
+            } | {part.place: part.file}
 
-        facts = {
+        details = {
             "issuer": ", ".join(dict.fromkeys(part.issuer for part in self.parts)),
             "valid_to": min((part.valid_to for part in self.parts if part.valid_to), default=""),
         }
-        return Change(replace(case, papers=replace(old_papers, files=files)), drop_empty_values(facts))
+        return Change(replace(case, papers=replace(old_settings, files=files_by_path)), drop_empty_values(details))
 
 
 class FetchRevocations(OnProvinceSettings):
@@ -129,9 +136,9 @@ class FetchRevocations(OnProvinceSettings):
     example = {"is_fetching": True}
 
     def apply_change(self, case: ProvinceSettings, act: Act, rulebook: Rulebook) -> Change[ProvinceSettings]:
-        papers = replace(case.papers or OwnPapers(), fetches_revocations=self.is_fetching)
-        facts = {"is_fetching": "yes" if self.is_fetching else "no"}
-        return Change(replace(case, papers=papers), facts)
+        new_settings = replace(case.papers or OwnPapers(), fetches_revocations=self.is_fetching)
+        details = {"is_fetching": "yes" if self.is_fetching else "no"}
+        return Change(replace(case, papers=new_settings), details)
 
 
 class UsePicture(OnProvinceSettings):
@@ -154,9 +161,9 @@ class UsePicture(OnProvinceSettings):
             )
             raise errors.FileKindRefused(name=self.picture.name, found=file_type, allowed="png")
 
-        old_papers = case.papers or OwnPapers()
-        files = {**old_papers.files, signature_picture_path(self.holder): self.picture}
-        return Change(replace(case, papers=replace(old_papers, files=files)), {"holder": self.holder})
+        old_settings = case.papers or OwnPapers()
+        files = {**old_settings.files, signature_picture_path(self.holder): self.picture}
+        return Change(replace(case, papers=replace(old_settings, files=files)), {"holder": self.holder})
 
 
 class DropFile(OnProvinceSettings):
@@ -168,9 +175,9 @@ class DropFile(OnProvinceSettings):
     example = {"place": "pictures/pho-chu-tich.png", "reason": "Thay ảnh mới"}
 
     def apply_change(self, case: ProvinceSettings, act: Act, rulebook: Rulebook) -> Change[ProvinceSettings]:
-        old_papers = case.papers or OwnPapers()
-        if self.place not in old_papers.files:
+        old_settings = case.papers or OwnPapers()
+        if self.place not in old_settings.files:
             raise errors.Unknown(noun="document", id=self.place)
-        other_files = {path: file for path, file in old_papers.files.items() if path != self.place}
-        name = old_papers.files[self.place].name or self.place
-        return Change(replace(case, papers=replace(old_papers, files=other_files)), {"file": name})
+        other_files = {path: file for path, file in old_settings.files.items() if path != self.place}
+        name = old_settings.files[self.place].name or self.place
+        return Change(replace(case, papers=replace(old_settings, files=other_files)), {"file": name})

@@ -231,7 +231,7 @@ def test_a_prize_of_ones_own_goes_with_the_same_order():
 @pytest.mark.slow
 def test_each_base_wage_of_ones_own_holds_from_its_day_and_makes_no_new_edition():
     def wage(vnd: str, since: str) -> OwnRule:
-        return SetRule(STANDING_OFFICER, "money.base_wage", (vnd, since), SOURCE.source, is_checked=True).own
+        return SetRule(STANDING_OFFICER, "money.base_wage", (vnd, since), SOURCE.source, is_checked=True).province_rule
 
     own = build_own_rules(wage("2.750.000", "2027-07-01"), wage("3000000", "2028-07-01"))
     packs = PACKS.proposed("", own, TODAY)

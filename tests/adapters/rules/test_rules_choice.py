@@ -120,7 +120,7 @@ def test_the_calendar_knows_tet_and_swapped_saturdays(rulebook):
 
 def test_five_working_days_across_tet_2024_end_after_it(rulebook):
     received = datetime(2024, 2, 6, 9, tzinfo=HANOI)
-    due = deadline_in_working_days(received, days=5, rulebook=rulebook)
+    due = deadline_in_working_days(received, day_count=5, rulebook=rulebook)
     assert due == datetime(2024, 2, 20, 10, tzinfo=UTC)
 
 

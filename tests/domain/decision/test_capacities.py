@@ -135,7 +135,7 @@ def test_leader_and_deputy_are_two_active_members_named_before_the_round():
         set_bloc_leaders_and_members(make_bloc_year("c", "d"), build_unit_histories(), stage, WHERE, STANDING)
     with pytest.raises(errors.MemberElsewhere):
         set_bloc_leaders_and_members(
-            make_bloc_year("c", "a"), build_unit_histories(), stage, WHERE, STANDING, other_bloc_members=["b"]
+            make_bloc_year("c", "a"), build_unit_histories(), stage, WHERE, STANDING, other_blocs_unit_ids=["b"]
         )
     merged = build_unit_histories(build_ended_unit("c", date(2023, 12, 1), "a"))
     with pytest.raises(errors.UnitMerged):

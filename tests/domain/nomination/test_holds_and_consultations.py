@@ -44,7 +44,7 @@ RULES = build_rulebook()
 
 def build_case_in_appraisal() -> Nomination:
     """A case in appraisal with ten working days left."""
-    due = deadline_in_working_days(NOW, days=10, rulebook=RULES)
+    due = deadline_in_working_days(NOW, day_count=10, rulebook=RULES)
     return replace(build_nomination(NominationStage.IN_APPRAISAL), due_at=due, due_because="Điều 1")
 
 
@@ -67,7 +67,7 @@ def test_a_hold_stops_the_clock_and_its_end_gives_back_the_days_left():
     later = NOW + 60 * DAY
     closing = of_nomination.CloseHold(STANDING_OFFICER, "h1", HoldConclusion.NO_FAULT, "nothing found")
     free = apply_request(held, closing, at=later).state
-    assert (free.is_held, free.due_at) == (False, deadline_in_working_days(later, days=10, rulebook=RULES))
+    assert (free.is_held, free.due_at) == (False, deadline_in_working_days(later, day_count=10, rulebook=RULES))
 
 
 def test_a_fault_keeps_the_case_held_and_its_clock_stopped():

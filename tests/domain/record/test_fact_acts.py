@@ -9,7 +9,7 @@ from suyton.domain.errors import FactInvalid, NotAuthorised, ReasonMissing, Wron
 from suyton.domain.record.fact_acts import (
     FactStanding,
     RecordedFact,
-    YearStanding,
+    YearStatus,
     build_subject_record,
     close_record_year,
     confirm_fact,
@@ -68,13 +68,13 @@ def test_every_kind_of_fact_has_its_own_shape():
 def test_a_fact_that_can_be_so_is_declared_and_counts_once_confirmed(content):
     fact = build_declared_fact(content)
     assert fact.standing is FactStanding.DECLARED
-    assert build_subject_record(SUBJECT, [fact], known_years=(), nomination_by_initiative={}) == build_subject_record(
-        SUBJECT, [], known_years=(), nomination_by_initiative={}
-    )
+    assert build_subject_record(
+        SUBJECT, [fact], known_years=(), nomination_ids_by_initiative_id={}
+    ) == build_subject_record(SUBJECT, [], known_years=(), nomination_ids_by_initiative_id={})
     sure = confirm_fact(SUBJECT, fact, build_act(STANDING)).state
-    assert build_subject_record(SUBJECT, [sure], known_years=(), nomination_by_initiative={}) != build_subject_record(
-        SUBJECT, [], known_years=(), nomination_by_initiative={}
-    )
+    assert build_subject_record(
+        SUBJECT, [sure], known_years=(), nomination_ids_by_initiative_id={}
+    ) != build_subject_record(SUBJECT, [], known_years=(), nomination_ids_by_initiative_id={})
 
 
 IMPOSSIBLE: dict[str, tuple[Fact, str]] = {
@@ -129,7 +129,7 @@ def test_a_fact_is_struck_with_a_reason_and_then_counts_no_more():
     with pytest.raises(ReasonMissing):
         strike_fact(SUBJECT, sure, build_act(STANDING))
     gone = strike_fact(SUBJECT, sure, build_act(STANDING, "Nhầm năm")).state
-    assert build_subject_record(SUBJECT, [gone], known_years=(), nomination_by_initiative={}).ratings == ()
+    assert build_subject_record(SUBJECT, [gone], known_years=(), nomination_ids_by_initiative_id={}).ratings == ()
     with pytest.raises(WrongStage):
         confirm_fact(SUBJECT, gone, build_act(STANDING))
 
@@ -147,12 +147,12 @@ def test_an_honour_that_a_decision_wrote_is_not_struck_by_hand():
 
 
 def test_a_year_is_closed_once_it_has_begun_and_only_once():
-    step = close_record_year(SUBJECT, NOW.year, YearStanding.OPEN, build_act(STANDING))
+    step = close_record_year(SUBJECT, NOW.year, YearStatus.OPEN, build_act(STANDING))
     assert (step.state.year, step.entry.stage_to) == (NOW.year, "year_closed")
     with pytest.raises(FactInvalid):
-        close_record_year(SUBJECT, NOW.year + 1, YearStanding.OPEN, build_act(STANDING))
+        close_record_year(SUBJECT, NOW.year + 1, YearStatus.OPEN, build_act(STANDING))
     with pytest.raises(WrongStage):
-        close_record_year(SUBJECT, NOW.year, YearStanding.CLOSED, build_act(STANDING))
+        close_record_year(SUBJECT, NOW.year, YearStatus.CLOSED, build_act(STANDING))
 
 
 def test_the_standing_body_is_awaited_while_something_is_declared():
@@ -164,6 +164,6 @@ def test_the_standing_body_is_awaited_while_something_is_declared():
 def test_an_initiative_says_which_case_uses_it():
     sure = confirm_fact(SUBJECT, build_declared_fact(WHOLE[2]), build_act(STANDING)).state
     (initiative,) = build_subject_record(
-        SUBJECT, [sure], known_years=(2022,), nomination_by_initiative={"sk-1": "n-1"}
+        SUBJECT, [sure], known_years=(2022,), nomination_ids_by_initiative_id={"sk-1": "n-1"}
     ).initiatives
     assert initiative.used_for == "n-1"

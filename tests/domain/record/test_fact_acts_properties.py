@@ -47,7 +47,7 @@ def test_the_record_holds_exactly_what_was_confirmed_and_never_struck(given_cont
             continue
         (ever_confirmed if move is confirm_fact else ever_struck).add(place)
     counted = ever_confirmed - ever_struck
-    record = build_subject_record(SUBJECT, facts, known_years=(), nomination_by_initiative={})
+    record = build_subject_record(SUBJECT, facts, known_years=(), nomination_ids_by_initiative_id={})
     on_record = [*record.ratings, *record.disciplines, *record.initiatives]
     assert sorted(map(repr, on_record)) == sorted(repr(given_contents[place]) for place in counted)
     assert {fact.id for fact in facts if fact.standing is FactStanding.CONFIRMED} == {f"f{place}" for place in counted}

@@ -74,7 +74,7 @@ def _find_unrecorded_doubts(session: Session, checks: list[FinalCheck]) -> Itera
 
     for check in checks_by_case_id.values():
         if award_entry := award_entries_by_chain.get(check.case.chain):
-            yield from people.verify_doubts_recorded(check, award_entry)
+            yield from people.verify_warnings_recorded(check, award_entry)
 
 
 def find_renamings_without_warning(session: Session, cases: Iterable[Nomination]) -> Iterator[Violation]:

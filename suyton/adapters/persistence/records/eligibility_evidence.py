@@ -57,7 +57,7 @@ def _list_namesake_repeats(session: Session, nominee: Subject, question: Evidenc
     if case is None or not (namesakes := read_namesakes(session, [case], [nominee])[0]):
         return set()
     rulebook = find_archived_rulebook(session, case.pack_id, case.pack_sha256)
-    return {repeat.what for namesake in namesakes for repeat in list_namesake_repeats(case, namesake, rulebook)}
+    return {repeat.kind for namesake in namesakes for repeat in list_namesake_repeats(case, namesake, rulebook)}
 
 
 def _list_parallel_case_stages(

@@ -34,7 +34,7 @@ def list_case_conflicts(session: Session, person: LinkedRecords) -> list[tuple[N
     for check in read_final_checks(session, cases):
         repeats = (*check.list_repeats(), *list_competing_cases(check.case, cases))
         # Of several repeats of one kind, the first is the furthest on.
-        first_repeats_by_kind = {repeat.what: repeat for repeat in reversed(repeats)}
+        first_repeats_by_kind = {repeat.kind: repeat for repeat in reversed(repeats)}
         conflicts += [(check.case, check.describe(repeat)) for repeat in first_repeats_by_kind.values()]
     return conflicts
 

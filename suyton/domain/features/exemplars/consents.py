@@ -20,17 +20,17 @@ def list_withdrawn_consents(entries: Iterable[Entry]) -> tuple[str, ...]:
     return tuple(entry.facts["person"] for entry in last_entry_by_person.values() if entry.tag == WITHDRAWN)
 
 
-def check_consent_paper_is_new(consent: Entry, earlier: Sequence[Entry]) -> None:
+def check_consent_paper_is_new(consent_entry: Entry, earlier_entries: Sequence[Entry]) -> None:
     """Raise ConsentPaperWithdrawn if a consent form is entered again after a withdrawal of consent.
 
     The withdrawal may be by this person, or by anyone for whom the same form was entered before.
     """
-    name = consent.facts["person"]
-    form_hashes = {paper.sha256 for paper in consent.attachments}
+    name = consent_entry.facts["person"]
+    form_hashes = {file.sha256 for file in consent_entry.attachments}
     names_with_same_form: list[str] = []
-    for entry in earlier:
+    for entry in earlier_entries:
         entry_name = entry.facts.get("person", "")
-        if entry.tag == RECORDED and form_hashes & {paper.sha256 for paper in entry.attachments}:
+        if entry.tag == RECORDED and form_hashes & {file.sha256 for file in entry.attachments}:
             names_with_same_form.append(entry_name)
         elif entry.tag == WITHDRAWN and names_with_same_form:
             signer_names = (name, *names_with_same_form)

@@ -102,9 +102,11 @@ def sync_exemplar_with_case(
         for person in exemplar.people
     )
 
-    after = replace(exemplar, award=award, people=people)
-    new_stage = ExemplarStage.TO_WRITE if after.is_public and after.names_without_consent else None
-    return build_system_step_on_exemplar(after, ExemplarAct.FOLLOW_AWARD, act, new_stage)
+    changed_exemplar = replace(exemplar, award=award, people=people)
+    new_stage = (
+        ExemplarStage.TO_WRITE if changed_exemplar.is_public and changed_exemplar.names_without_consent else None
+    )
+    return build_system_step_on_exemplar(changed_exemplar, ExemplarAct.FOLLOW_AWARD, act, new_stage)
 
 
 def build_system_step_on_exemplar(

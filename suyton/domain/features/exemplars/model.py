@@ -164,7 +164,7 @@ class ExemplarAward:
     """The decision's public verification code; empty unless it is on the province's public list."""
     score: Decimal | None = None
     place: int = 0
-    """The unit's rank in its bloc; 0 for none."""
+    """The rank of the unit in its bloc; 0 for none."""
 
 
 @dataclass(frozen=True)
@@ -182,6 +182,7 @@ class MethodStep:
     """One step of a method, and how many days it took; 0 for an ongoing one."""
 
     what: str
+    """The description of what is done in this step."""
     days: int = 0
 
 
@@ -226,10 +227,14 @@ class Uptake:
     begun_on: date
     until: date
     before: Decimal
+    """The baseline: the unit's own value at the start, in the model's measure."""
     aim: Decimal
+    """The target figure."""
     remind_at: datetime
     standing: UptakeStanding = UptakeStanding.APPLYING
+    """The status: how far the unit has come."""
     reached: Decimal | None = None
+    """The resulting figure; None until the unit reports it."""
     remark: str = ""
     """The unit's remark on its result, or why the standing body did not confirm it."""
     proof: DocumentReference | None = None
@@ -327,17 +332,18 @@ class ExemplarCounts:
 
     year: int
     found: int
+    """The number of models that were published."""
     taken_up: int
     carried_through: int
 
 
-def count_exemplars_in_year(exemplars: Iterable[Exemplar], year: int, on: date | None = None) -> ExemplarCounts:
-    """Count a year's exemplars and uptakes up to the day ``on``, except those whose award was cancelled."""
+def count_exemplars_in_year(exemplars: Iterable[Exemplar], year: int, as_of: date | None = None) -> ExemplarCounts:
+    """Count a year's exemplars and uptakes up to the day ``as_of``, except those whose award was cancelled."""
     valid_exemplars = [exemplar for exemplar in exemplars if exemplar.stage is not ExemplarStage.AWARD_LOST]
     uptakes = [uptake for exemplar in valid_exemplars for uptake in exemplar.uptakes.values()]
 
     def count_dates_in_year(days: Iterable[date | None]) -> int:
-        return sum(day.year == year and day <= (on or day) for day in days if day)
+        return sum(day.year == year and day <= (as_of or day) for day in days if day)
 
     return ExemplarCounts(
         year=year,

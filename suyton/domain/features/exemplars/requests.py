@@ -82,7 +82,7 @@ class WriteExemplar(OnExemplar):
         if not (self.gains and self.steps) or sum(step.days for step in self.steps) > MAX_METHOD_DAYS:
             raise errors.MethodIncomplete(days=MAX_METHOD_DAYS)
 
-        after = replace(
+        changed_exemplar = replace(
             case,
             title=self.title,
             sector=self.sector,
@@ -92,7 +92,7 @@ class WriteExemplar(OnExemplar):
             people=_list_people_shown_in_exemplar(case, self.people),
             reason="",
         )
-        return Change(after, {"title": self.title})
+        return Change(changed_exemplar, {"title": self.title})
 
 
 def _list_people_shown_in_exemplar(case: Exemplar, names: Iterable[str]) -> tuple[ShownPerson, ...]:
@@ -154,11 +154,11 @@ class OnUptake(OnExemplar):
         if self.unit_id in case.list_units_with_status(UptakeStanding.CONFIRMED):
             raise errors.UptakeConfirmed()
 
-    def replace_unit_uptake(self, case: Exemplar, uptake: Uptake | None, **facts: str) -> Change[Exemplar]:
+    def replace_unit_uptake(self, case: Exemplar, uptake: Uptake | None, **details: str) -> Change[Exemplar]:
         """Return the change that sets this unit's uptake, or removes it if None."""
         merged_uptakes = {**case.uptakes, self.unit_id: uptake}
         uptakes = {unit_id: unit_uptake for unit_id, unit_uptake in merged_uptakes.items() if unit_uptake}
-        return Change(replace(case, uptakes=uptakes), {"unit": self.unit_id, **facts})
+        return Change(replace(case, uptakes=uptakes), {"unit": self.unit_id, **details})
 
 
 class ConfirmUptake(OnUptake):

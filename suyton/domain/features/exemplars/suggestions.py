@@ -36,7 +36,7 @@ def suggest_exemplar(
     award = build_exemplar_award(case, None, round_)
     points_ahead = None
     if round_ and award.place == 1 and award.score:
-        scores = (line.final_score for line in round_.scores if line.final_score is not None)
+        scores = (unit_score.final_score for unit_score in round_.scores if unit_score.final_score is not None)
         points_ahead = round(award.score - mean(scores), 1) or None
 
     tallies_by_body = {"bloc": round_.tally if round_ else None, "council": council_tally}
@@ -55,9 +55,13 @@ def suggest_exemplar(
 
 
 def _list_unanimous_bodies(case: Nomination, tallies_by_body: Mapping[str, Tally | None]) -> Iterator[str]:
-    for body, tally in tallies_by_body.items():
+    for voting_body, tally in tallies_by_body.items():
         if not tally:
             continue
-        for line in tally.lines:
-            if line.nomination_id == case.id and line.yes and not (line.no or line.abstain):
-                yield body
+        for candidate_tally in tally.lines:
+            if (
+                candidate_tally.nomination_id == case.id
+                and candidate_tally.yes
+                and not (candidate_tally.no or candidate_tally.abstain)
+            ):
+                yield voting_body

@@ -139,12 +139,14 @@ class HistoryProgress:
 
 
 def apply_import_act(
-    case: HistoryImport, import_act: ImportAct, act: Act, facts: dict[str, str] | None = None
+    case: HistoryImport, import_act: ImportAct, act: Act, details: dict[str, str] | None = None
 ) -> Step[HistoryImport]:
     """Move an import to its next stage. Raises NotAuthorised, WrongStage or ReasonMissing."""
     permission = PROCEDURE.permit(import_act, case.stage, act.actor, case.scopes, act.at, act.reason)
-    after = replace(case, stage=permission.transition.to or case.stage)
-    return Step(after, build_audit_entry(permission, act, case.chain, case.stage, after.stage, facts))
+    changed_import = replace(case, stage=permission.transition.to or case.stage)
+    return Step(
+        changed_import, build_audit_entry(permission, act, case.chain, case.stage, changed_import.stage, details)
+    )
 
 
 def build_system_import_act(case: HistoryImport, import_act: ImportAct, at: datetime) -> Act:

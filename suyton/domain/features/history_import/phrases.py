@@ -100,12 +100,12 @@ def split_off_years(text: str) -> tuple[str, str]:
 
 def is_day_before_period(day: date, year: int, period: str) -> bool:
     """Return whether ``day`` is before ``year`` or, if ``period`` is a span such as “2022-2023”, its first year."""
-    starts = (
+    first_year_texts = (
         re.findall(rf"(\d{{4}}|\d\d)\D{{1,12}}?(?:{year}|{year % 100:02})\b", period)
         if re.search(r"[-–—/_]|đến", period)
         else []
     )
-    return day.year < min([year, *(expand_year(int(start) % 100, year) for start in starts)])
+    return day.year < min([year, *(expand_year(int(start) % 100, year) for start in first_year_texts)])
 
 
 # --- decisions ---
@@ -273,14 +273,14 @@ def read_rating(text: str) -> Reading:
 
 
 def guess_initiative_scope(text: str) -> str:
-    words = normalize_phrase(text)
-    return next((scope for scope, pattern in _SCOPES.items() if find_all(pattern, words)), "")
+    phrase = normalize_phrase(text)
+    return next((scope for scope, pattern in _SCOPES.items() if find_all(pattern, phrase)), "")
 
 
 @lru_cache(CACHED_TEXTS)
 def guess_commendation_kind(text: str) -> str:
-    words = normalize_phrase(text)
-    return next((kind for kind, pattern in _KINDS.items() if find_all(pattern, words)), "")
+    phrase = normalize_phrase(text)
+    return next((kind for kind, pattern in _KINDS.items() if find_all(pattern, phrase)), "")
 
 
 def names_disciplinary_measure(text: str) -> bool:

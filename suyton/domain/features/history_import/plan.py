@@ -111,20 +111,23 @@ class MatchedRecord:
     if the two are parted."""
 
 
-def list_complete_years(first: int | None, last: int | None, today: date) -> range:
+def list_complete_years(first_year: int | None, last_year: int | None, today: date) -> range:
     """List the past years that an import closes. Raises FactInvalid unless both ends or neither are given."""
-    if first is None and last is None:
+    if first_year is None and last_year is None:
         return range(0)
-    if last is None or not FIRST_YEAR <= last < today.year:
+    if last_year is None or not FIRST_YEAR <= last_year < today.year:
         raise FactInvalid(
-            field="complete_to", given=str(last or ""), allowed=f"{FIRST_YEAR} .. {today.year - 1}", variant="year"
+            field="complete_to", given=str(last_year or ""), allowed=f"{FIRST_YEAR} .. {today.year - 1}", variant="year"
         )
-    earliest = max(FIRST_YEAR, last - MAX_CLOSED_YEARS + 1)
-    if first is None or not earliest <= first <= last:
+    earliest_year = max(FIRST_YEAR, last_year - MAX_CLOSED_YEARS + 1)
+    if first_year is None or not earliest_year <= first_year <= last_year:
         raise FactInvalid(
-            field="complete_from", given=str(first or ""), allowed=f"{earliest} .. {last}", variant="year"
+            field="complete_from",
+            given=str(first_year or ""),
+            allowed=f"{earliest_year} .. {last_year}",
+            variant="year",
         )
-    return range(first, last + 1)
+    return range(first_year, last_year + 1)
 
 
 def match_rows_to_records(
@@ -135,7 +138,7 @@ def match_rows_to_records(
     contested_ids = _find_contested_record_ids(identities, candidates)
     # The most detailed first, so that the result does not depend on the order of the rows.
     sorted_identities = sorted(identities, key=lambda identity: (not identity.staff_number, -len(identity.birth)))
-    matches = {
+    matches_by_identity = {
         identity: _match_or_build_record(identity, candidates, contested_ids, standing_body_id)
         for identity in sorted_identities
     }
@@ -151,7 +154,7 @@ def match_rows_to_records(
             )
         )
 
-    return [build_unit_record(row.identity) if row.is_unit else matches[row.identity] for row in rows]
+    return [build_unit_record(row.identity) if row.is_unit else matches_by_identity[row.identity] for row in rows]
 
 
 def _find_contested_record_ids(identities: Iterable[SubjectIdentity], candidates: Candidates) -> set[str]:
@@ -206,14 +209,14 @@ def _has_exactly_these_details(record: Subject, identity: SubjectIdentity) -> bo
 class KnownFacts:
     """An index of one person's facts, used to skip a spreadsheet's duplicate or contradicting facts."""
 
-    def __init__(self, recorded: Iterable[RecordedFact]) -> None:
+    def __init__(self, recorded_facts: Iterable[RecordedFact]) -> None:
         """Index the facts that count for eligibility, and the imported facts that do not count, such as rejected ones.
 
         The facts of an undone import are left out, so that they can be imported again.
         """
         self._facts_by_key: defaultdict[Hashable, list[Fact]] = defaultdict(list)
-        self._levels: dict[int, str] = {}
-        for fact in recorded:
+        self._rating_levels_by_year: dict[int, str] = {}
+        for fact in recorded_facts:
             if fact.standing in JUDGED_FACT_STATUSES:
                 self.add(fact.content)
             elif get_import_file_hash(fact.content):  # the standing body found that row wrong
@@ -222,7 +225,7 @@ class KnownFacts:
     def add(self, content: Fact) -> None:
         self._facts_by_key[_build_key(content)].append(content)
         if isinstance(content, Rating):
-            self._levels[content.year] = content.level
+            self._rating_levels_by_year[content.year] = content.level
 
     def includes(self, content: ListedFact) -> bool:
         similar_facts = self._facts_by_key.get(_build_key(content), ())
@@ -231,42 +234,45 @@ class KnownFacts:
         return bool(similar_facts)
 
     def contradicts(self, content: ListedFact) -> bool:
-        return isinstance(content, Rating) and self._levels.get(content.year, content.level) != content.level
+        return (
+            isinstance(content, Rating)
+            and self._rating_levels_by_year.get(content.year, content.level) != content.level
+        )
 
-    def link_known_initiatives(self, row: tuple[ListedFact, ...]) -> tuple[ListedFact, ...]:
+    def link_known_initiatives(self, row_facts: tuple[ListedFact, ...]) -> tuple[ListedFact, ...]:
         """Add to the row's awards the ids under which the person's record already has the row's initiatives."""
         known_ids: set[str] = set()
-        for fact in row:
+        for fact in row_facts:
             if isinstance(fact, Initiative):
                 known_facts = self._facts_by_key.get(_build_key(fact), ())
                 known_ids.update(known_fact.id for known_fact in known_facts if isinstance(known_fact, Initiative))
         if not known_ids:
-            return row
+            return row_facts
 
         return tuple(
             replace(fact, initiatives=tuple(sorted(known_ids.union(fact.initiatives))))
             if isinstance(fact, Honour) and fact.initiatives
             else fact
-            for fact in row
+            for fact in row_facts
         )
 
-    def take_new_facts(self, listed: Iterable[ListedFact]) -> Iterator[ListedFact]:
+    def take_new_facts(self, listed_facts: Iterable[ListedFact]) -> Iterator[ListedFact]:
         """Yield and remember the facts that are neither known nor contradicted."""
-        for content in listed:
+        for content in listed_facts:
             if not (self.includes(content) or self.contradicts(content)):
                 self.add(content)
                 yield content
 
 
 def list_copies(
-    listed: Iterable[ListedFact], record_id: str, of_person: Sequence[RecordedFact]
+    listed_facts: Iterable[ListedFact], record_id: str, person_facts: Sequence[RecordedFact]
 ) -> tuple[Honour | Rating, ...]:
     """List the honours and ratings that the person already has, but that no import has added to this record yet."""
-    judged_facts = KnownFacts(fact for fact in of_person if fact.standing in JUDGED_FACT_STATUSES)
+    judged_facts = KnownFacts(fact for fact in person_facts if fact.standing in JUDGED_FACT_STATUSES)
     imported_facts = KnownFacts(
-        fact for fact in of_person if fact.subject_id == record_id and get_import_file_hash(fact.content)
+        fact for fact in person_facts if fact.subject_id == record_id and get_import_file_hash(fact.content)
     )
-    copies = imported_facts.take_new_facts(filter(judged_facts.includes, listed))
+    copies = imported_facts.take_new_facts(filter(judged_facts.includes, listed_facts))
     return tuple(fact for fact in copies if not isinstance(fact, Initiative))
 
 
@@ -280,28 +286,28 @@ def _build_key(content: Fact) -> Hashable:
 def plan_history_import(
     rows: Sequence[HistoryRow],
     matches: Sequence[MatchedRecord],
-    recorded: Mapping[str, Sequence[RecordedFact]],
-    closed: Mapping[str, Collection[int]],
+    facts_by_record_id: Mapping[str, Sequence[RecordedFact]],
+    closed_years_by_record_id: Mapping[str, Collection[int]],
     complete_years: range,
-    person_ids: Mapping[str, str],
+    person_ids_by_record_id: Mapping[str, str],
 ) -> HistoryPlan:
-    """Plan what the rows add to their records.
+    """Plan what the rows add to their records. ``matches`` has the record of each row.
 
-    ``recorded`` maps each record's id to the facts on all records of that person. ``person_ids`` maps the records
-    of one person, such as those before and after a move, to one id.
+    A record's facts include those on all records of its person. The records of one person, such as those before and
+    after a move, have the same person id.
     """
-    positions_by_subject_id: defaultdict[str, list[int]] = defaultdict(list)
+    positions_by_record_id: defaultdict[str, list[int]] = defaultdict(list)
     for position, match in enumerate(matches):
-        positions_by_subject_id[match.subject.id].append(position)
+        positions_by_record_id[match.subject.id].append(position)
 
     plan = HistoryPlan()
     added_facts_by_person_id: defaultdict[str, KnownFacts] = defaultdict(lambda: KnownFacts(()))
-    for subject_id, positions in positions_by_subject_id.items():
+    for record_id, positions in positions_by_record_id.items():
         match = max((matches[position] for position in positions), key=lambda row_match: row_match.is_new)
-        recorded_facts = recorded.get(subject_id, ())
+        recorded_facts = facts_by_record_id.get(record_id, ())
         # An award of this service is on record already, whichever of the namesakes it went to.
-        known_facts = KnownFacts((*recorded_facts, *_list_awards_of_namesakes(match, recorded)))
-        added_facts = added_facts_by_person_id[person_ids.get(subject_id, subject_id)]
+        known_facts = KnownFacts((*recorded_facts, *_list_awards_of_namesakes(match, facts_by_record_id)))
+        added_facts = added_facts_by_person_id[person_ids_by_record_id.get(record_id, record_id)]
 
         listed_facts_by_record: defaultdict[Subject, list[ListedFact]] = defaultdict(list)
         new_facts_by_record: defaultdict[Subject, list[ListedFact]] = defaultdict(list)
@@ -317,7 +323,7 @@ def plan_history_import(
                 listed_facts=listed_facts_by_record[record],
                 new_facts=new_facts,
                 recorded_facts=recorded_facts,
-                closed_years=closed.get(record.id, ()),
+                closed_years=closed_years_by_record_id.get(record.id, ()),
                 complete_years=complete_years,
             )
             if change is not None:

@@ -14,9 +14,9 @@ class SimilarUnitNames:
     """An index in which “Đài PT-TH tỉnh Sơn Hà” finds “Đài Phát thanh và Truyền hình”."""
 
     def __init__(self, names_by_code: Mapping[str, Iterable[str]], province_name: str) -> None:
-        province = filter(None, re.split("^(tỉnh|thành phố) ", province_name.lower()))
-        optional = "|".join((_OPTIONAL_WORDS, "tỉnh", *map(re.escape, province)))
-        self._optional_words_pattern = re.compile(rf"\b(?:{optional})\b", re.IGNORECASE)
+        province_name_parts = filter(None, re.split("^(tỉnh|thành phố) ", province_name.lower()))
+        optional_pattern = "|".join((_OPTIONAL_WORDS, "tỉnh", *map(re.escape, province_name_parts)))
+        self._optional_words_pattern = re.compile(rf"\b(?:{optional_pattern})\b", re.IGNORECASE)
         self._by_initials: dict[str, list[tuple[str, list[str]]]] = {}
         for code, names in names_by_code.items():
             for words in filter(None, map(self._split_words_and_initials, names)):

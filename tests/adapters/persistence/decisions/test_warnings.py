@@ -43,7 +43,7 @@ def as_released(monkeypatch):
     @contextmanager
     def without_doubts():
         with monkeypatch.context() as patch:
-            patch.setattr("suyton.domain.final_check.check.FinalCheck.list_doubts", lambda *_: ())
+            patch.setattr("suyton.domain.final_check.check.FinalCheck.list_warnings", lambda *_: ())
             patch.setattr(
                 "suyton.adapters.persistence.decisions.final_checks._map_renaming_doubts", lambda *_: defaultdict(list)
             )
@@ -226,7 +226,9 @@ def test_discipline_that_began_after_the_awards_year_is_shown_while_it_lasts(peo
 def test_an_unconfirmed_measure_is_shown_until_it_is_struck(people_office, fact, code):
     case = people_office.propose("a")
     fact_id = people_office.declare("a", fact)
-    assert [doubt.code for doubt in people_office.database.final_checks.list_doubts(case, people_office.now)] == [code]
+    assert [doubt.code for doubt in people_office.database.final_checks.list_warnings(case, people_office.now)] == [
+        code
+    ]
     people_office.database.subject_records.strike("a", fact_id, "Khai nhầm", *people_office.stamp)
     assert list_final_check_codes(people_office, case) == []
 
