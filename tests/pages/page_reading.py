@@ -1,5 +1,6 @@
 """Pages as tests read them: title, headings, links, and forms, which can be sent."""
 
+import re
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from html.parser import HTMLParser
@@ -96,6 +97,12 @@ def read_page(html: str) -> PageRead:
         reader.forms_by_id[form_id].controls.append(control)
     page.unlabelled = [name for name, known_by in reader.visible if not known_by & page.labelled]
     return page
+
+
+def join_html_lines(html: str) -> str:
+    """Put HTML on one line, so that a test of its markup does not depend on where a template breaks its lines."""
+    without_breaks_at_tags = re.sub(r"(?<=>)\s*\n\s*|\s*\n\s*(?=<)", "", html)
+    return re.sub(r"\s*\n\s*", " ", without_breaks_at_tags)
 
 
 async def open_page(visitor: httpx.AsyncClient, url: str, params: Mapping[str, Any] | None = None) -> PageRead:

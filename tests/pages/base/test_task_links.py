@@ -13,7 +13,7 @@ import pytest
 from api.web.templating import build_case_url, build_task_url
 from tests.factories.populated import ROUND_WITH_TABLE, UNIT_WITHOUT_SHEET
 from tests.pages.page_checks import LOGINS
-from tests.pages.page_reading import read_page
+from tests.pages.page_reading import join_html_lines, read_page
 from tests.pages.signing_in import sign_in
 
 pytestmark = pytest.mark.slow
@@ -50,5 +50,5 @@ async def test_a_name_in_the_queue_opens_its_case_and_the_button_names_the_task(
     tasks = populated.database.case_queries.list_user_tasks(populated.actor("so-noi-vu"), populated.now)
     task = next(task for task in tasks if task.act == "place_on_agenda")
     html = (await visitor.get("/tasks", params={"act": task.act}, headers={"Accept-Language": "en"})).text
-    assert f'<th scope="row"><a href="{build_case_url(task.subject)}">' in html
+    assert f'<th scope="row"><a href="{build_case_url(task.subject)}">' in join_html_lines(html)
     assert "Open the case" not in html

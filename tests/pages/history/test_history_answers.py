@@ -19,7 +19,7 @@ from suyton.domain.record.record import Honour
 from suyton.wording import Wording
 from tests.factories.blanks import MERIT
 from tests.factories.people_office import NAME, PeopleOffice
-from tests.pages.page_reading import fetch_csrf_token, open_page, read_page
+from tests.pages.page_reading import fetch_csrf_token, join_html_lines, open_page, read_page
 from tests.pages.signing_in import sign_in
 
 pytestmark = pytest.mark.slow
@@ -261,4 +261,5 @@ async def test_a_year_among_the_decisions_is_the_award_year(visitor, populated):
 async def test_nobody_is_named_as_having_refused_what_a_vote_decided(visitor):
     await sign_in(visitor, "kiem-toan")
     html = (await visitor.get("/history?act=refused&noun=nomination")).text
-    assert '<p class="sum">Hội đồng không đề nghị khen thưởng</p>' in html  # "Not recommended by the council"
+    # In English: "Not recommended by the council"
+    assert '<p class="sum">Hội đồng không đề nghị khen thưởng</p>' in join_html_lines(html)

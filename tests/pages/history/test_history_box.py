@@ -13,7 +13,7 @@ import pytest
 
 from api.pages.history.filters import TAGS_BY_ACTION
 from suyton.domain.calendar import to_local_date
-from tests.pages.page_reading import read_page
+from tests.pages.page_reading import join_html_lines, read_page
 from tests.pages.signing_in import sign_in
 
 pytestmark = pytest.mark.slow
@@ -34,7 +34,7 @@ def read_unused_words(response):
 
 
 def find_link(response, words):
-    return unescape(re.search(rf'<a href="([^"]+)"[^>]*>{words}\b', response.text)[1])
+    return unescape(re.search(rf'<a href="([^"]+)"[^>]*>{words}\b', join_html_lines(response.text))[1])
 
 
 @pytest.mark.parametrize(

@@ -14,7 +14,7 @@ from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.domain.calendar import HANOI
 from suyton.domain.record.record import Attestation, Discipline
 from tests.factories.blanks import FLAG, MERIT
-from tests.pages.page_reading import read_page
+from tests.pages.page_reading import join_html_lines, read_page
 from tests.pages.signing_in import sign_in
 from tests.support.tampering import open_without_audit_triggers
 
@@ -81,7 +81,7 @@ async def test_a_unit_sees_no_step_of_a_decision_that_is_not_issued(visitor):
 async def test_the_audit_log_has_one_row_for_the_votes_of_a_ballot_unless_votes_are_asked_for(visitor):
     await sign_in(visitor, "kiem-toan")
     for query, is_folded in (("noun=ballot", True), ("act=voted", False)):
-        html = (await visitor.get(f"/history?{query}")).text
+        html = join_html_lines((await visitor.get(f"/history?{query}")).text)
         ballots = re.findall(r'Đã bỏ phiếu<br><small class="soft"><a href="([^"]+)"', html)  # "Voted"
         assert ballots
         # In English: "votes on this page"

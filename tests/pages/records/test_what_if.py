@@ -14,7 +14,7 @@ from tests.api.callers import Json, sign_in_client
 from tests.environments.province import load_rule_packs
 from tests.factories.blanks import MERIT
 from tests.pages.page_checks import check_page_is_whole
-from tests.pages.page_reading import read_page
+from tests.pages.page_reading import join_html_lines, read_page
 from tests.pages.signing_in import sign_in
 
 pytestmark = pytest.mark.slow
@@ -115,7 +115,7 @@ async def test_a_what_if_query_requires_signing_in(visitor):
 
 def read_verdict(page: httpx.Response) -> str:
     """The verdict as its heading says it."""
-    heading = page.text.partition('<h2 id="answer">')[2].partition("</h2>")[0]
+    heading = join_html_lines(page.text).partition('<h2 id="answer">')[2].partition("</h2>")[0]
     language: Language = "en" if '<html lang="en">' in page.text else "vi"
     return next(answer for answer in Answer if heading.endswith(WORDING.get_label(language, "answer", answer)))
 

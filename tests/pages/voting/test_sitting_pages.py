@@ -16,7 +16,7 @@ from suyton.domain.request import get_request_name
 from suyton.domain.sitting.requests import Postpone, RecordPresence, TakeBackSittingAct
 from suyton.domain.sitting.state import Guest
 from tests.pages.form_requests import SOON, SOON_UTC
-from tests.pages.page_reading import open_review, read_page
+from tests.pages.page_reading import join_html_lines, open_review, read_page
 from tests.pages.signing_in import open_as, sign_in
 from tests.support.in_process import build_app, open_http_client
 
@@ -76,7 +76,7 @@ async def test_lists_name_a_sitting_by_its_time_and_agenda(visitor, populated):
 async def test_a_sitting_is_convened_with_one_click(recording_visitor, recorded, asked):
     await sign_in(recording_visitor, "thu-ky")
     page = (await recording_visitor.get(f"/sittings/new{asked}")).text
-    assert f'value="{WAITING}" checked' in page
+    assert f'value="{WAITING}" checked' in join_html_lines(page)
     form = read_page(page).form("convene")
     chosen = {"body": "council"}  # as the list has it; the reader of pages knows fields alone
     assert (await recording_visitor.post(form.action, data=form.fields | chosen)).status_code == 303
