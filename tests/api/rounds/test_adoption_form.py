@@ -148,7 +148,7 @@ async def read_main_buttons(bloc):
     await open_as(bloc.province.client, LEADER, "/tasks")
     pages = [(await bloc.province.client.get(url)).text for url in ("/tasks", bloc.path)]
     pages = [page.partition('<div class="acts">')[0] for page in pages]  # each folded form has a button of its own
-    return [next(iter(re.findall(r'class="[^"]*\bmain\b[^"]*"[^>]*>([^<]+)<', page)), "") for page in pages]
+    return [next(iter(re.findall(r'class="[^"]*\bmain\b[^"]*"[^>]*>([^<]+)<', page)), "").strip() for page in pages]
 
 
 @pytest.mark.parametrize("has_table", [False, True])

@@ -22,8 +22,8 @@ def build_for(*roles):
     return build_menu(Actor("a", "A", appointments), Counter(), NOW)
 
 
-def list_addresses(items):
-    return [item.address for item in items]
+def list_urls(items):
+    return [item.url for item in items]
 
 
 @pytest.mark.parametrize("role", Role)
@@ -33,8 +33,8 @@ def test_a_role_has_two_to_six_entries(role):
 
 def test_surplus_entries_of_a_second_role_go_under_look_up():
     menu = build_for(Role.STANDING_OFFICER, Role.ADMINISTRATOR)
-    assert list_addresses(menu.work) == list_addresses(build_for(Role.STANDING_OFFICER).work)
-    assert "/people" in list_addresses(menu.look_up)
+    assert list_urls(menu.work) == list_urls(build_for(Role.STANDING_OFFICER).work)
+    assert "/people" in list_urls(menu.look_up)
 
 
 @pytest.mark.parametrize(
