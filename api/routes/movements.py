@@ -11,7 +11,8 @@ from api.web.auth.identity import SignedIn
 from api.web.container import DatabaseDep
 from api.web.route_docs import describe_list
 from api.web.routing import JsonRoute
-from suyton.domain.movement.movement import REQUESTS, LaunchMovement, Movement
+from suyton.domain.movement.requests import REQUESTS, LaunchMovement
+from suyton.domain.movement.state import Movement
 
 router = APIRouter(prefix="/movements", tags=["movements"], route_class=JsonRoute)
 

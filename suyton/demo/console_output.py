@@ -15,7 +15,7 @@ from suyton.demo.stories import second_round
 from suyton.demo.stories.council_story import RECORDS_CLERK
 from suyton.demo.story import STORY_FILES, play_and_compare_story
 from suyton.demo.story_file import Story, read_story
-from suyton.domain.movement.movement import is_end_of_running_movement
+from suyton.domain.movement.tasks import is_end_of_running_movement
 from suyton.wording import Language, Wording
 
 UNIT_OFFICER_LOGIN = "so-van-hoa"

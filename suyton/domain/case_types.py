@@ -11,7 +11,7 @@ from suyton.domain.endpoint import EXAMPLE_ID
 from suyton.domain.features.exemplars import model as exemplar
 from suyton.domain.features.history_import import model as history_import
 from suyton.domain.features.webhooks import model as subscription
-from suyton.domain.movement import movement
+from suyton.domain.movement import procedure as movement_procedure
 from suyton.domain.nomination import casework
 from suyton.domain.nomination import procedure as nomination_procedure
 from suyton.domain.procedure import Procedure
@@ -42,7 +42,7 @@ CASE_TYPES = {
     "ballot": CaseType((), "/ballots/{}", has_tasks=True),
     "sitting": CaseType((sitting_procedure.PROCEDURE,), "/sittings/{}", "s-0a1b2c3d4e", has_tasks=True),
     "decision": CaseType((decision_procedure.PROCEDURE,), "/decisions/{}", "d-0a1b2c3d4e", has_tasks=True),
-    "movement": CaseType((movement.PROCEDURE,), "/movements/{}", "chuyen-doi-so-2026-2030", has_tasks=True),
+    "movement": CaseType((movement_procedure.PROCEDURE,), "/movements/{}", "chuyen-doi-so-2026-2030", has_tasks=True),
     "exemplar": CaseType((exemplar.PROCEDURE,), "/exemplars/{}", "e-3f9a1c07d2", has_tasks=True),
     "subject": CaseType(
         (fact_acts.PROCEDURE, fact_acts.YEAR_PROCEDURE, linking.PROCEDURE),

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from datetime import date, timedelta
 from enum import StrEnum
 
-from suyton.domain.movement.movement import Movement
+from suyton.domain.movement.state import Movement
 from suyton.domain.round.state import BlocRound
 from suyton.domain.rules.award_rules import Citation, CommendationKind, Occupation, SubjectKind
 

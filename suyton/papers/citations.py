@@ -10,7 +10,7 @@ from textwrap import shorten
 
 from suyton.domain.audit import Entry
 from suyton.domain.citation_text import MAX_MERIT_LENGTH
-from suyton.domain.movement.movement import Movement
+from suyton.domain.movement.state import Movement
 from suyton.domain.nomination.appraisal import list_decisive_findings
 from suyton.domain.nomination.recipient_line import is_division
 from suyton.domain.nomination.state import Nomination

@@ -18,8 +18,8 @@ from suyton.domain.features.history_import import model as history_import
 from suyton.domain.features.history_import.model import ImportAct, ImportStage
 from suyton.domain.features.webhooks import model as subscription
 from suyton.domain.features.webhooks.model import SubscriptionAct, SubscriptionStage
-from suyton.domain.movement import movement
-from suyton.domain.movement.movement import MovementAct, MovementStage
+from suyton.domain.movement import procedure as movement_procedure
+from suyton.domain.movement.procedure import MovementAct, MovementStage
 from suyton.domain.nomination import casework
 from suyton.domain.nomination import procedure as nomination_procedure
 from suyton.domain.nomination import state as nomination_state
@@ -86,5 +86,5 @@ CASE_TYPES = {
     "bloc": CaseType(blocs.PROCEDURE, BlocAct, BlocYearStage, KEEPERS),
     "casework": CaseType(casework.PROCEDURE, casework.CaseworkAct, casework.CaseworkStage, BODY_AND_UNIT),
     "exemplar": CaseType(exemplar.PROCEDURE, ExemplarAct, ExemplarStage, BODY_AND_UNIT),
-    "movement": CaseType(movement.PROCEDURE, MovementAct, MovementStage, BODY_AND_UNIT),
+    "movement": CaseType(movement_procedure.PROCEDURE, MovementAct, MovementStage, BODY_AND_UNIT),
 }

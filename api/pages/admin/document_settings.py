@@ -52,7 +52,9 @@ from suyton.domain.decision.signing_mode import SigningMode
 from suyton.domain.decision.state import GOLDEN_BOOK_SERIES
 from suyton.domain.documents import DocumentKind, DraftPaper
 from suyton.domain.request import get_request_name
-from suyton.domain.units.document_requests import (
+from suyton.domain.units.document_settings import OwnOffice
+from suyton.domain.units.province_requests.administration import HandOver
+from suyton.domain.units.province_requests.documents import (
     ContinueNumbers,
     DropTemplate,
     EnterOffice,
@@ -60,10 +62,8 @@ from suyton.domain.units.document_requests import (
     UseTemplate,
     format_letterhead_setting,
 )
-from suyton.domain.units.document_settings import OwnOffice
-from suyton.domain.units.province_requests import HandOver
+from suyton.domain.units.province_requests.signing import ChooseReviewingBodies, ChooseSigningMode
 from suyton.domain.units.province_settings import OnProvinceSettings
-from suyton.domain.units.signing_requests import ChooseReviewingBodies, ChooseSigningMode
 from suyton.papers.draft_samples import KINDS_WITH_SAMPLES
 from suyton.papers.issuing_office import LegalBasis
 

@@ -25,10 +25,10 @@ from api.services.papers.samples import render_print_alignment_page
 from api.web.files import build_paper_or_page_response
 from api.web.routing import SnapshotRoute
 from suyton.domain.request import get_request_name
-from suyton.domain.units.document_requests import ShiftPrint
 from suyton.domain.units.document_settings import PrintShift, signature_picture_path
+from suyton.domain.units.province_requests.documents import ShiftPrint
+from suyton.domain.units.province_requests.signing import DropFile, EnterAuthority, FetchRevocations, UsePicture
 from suyton.domain.units.province_settings import OnProvinceSettings
-from suyton.domain.units.signing_requests import DropFile, EnterAuthority, FetchRevocations, UsePicture
 
 router = APIRouter(prefix="/provinces", route_class=SnapshotRoute)
 

@@ -17,7 +17,7 @@ from suyton.domain.ballot.ballot import Choice
 from suyton.domain.ballot.paper_count import PaperVotes
 from suyton.domain.case_creation import Opening
 from suyton.domain.documents import DocumentReference
-from suyton.domain.movement.movement import MovementHonour
+from suyton.domain.movement.state import MovementHonour
 from suyton.domain.names import has_visible_text
 from suyton.domain.nomination.requests import ReturnForSupplement
 from suyton.domain.nomination.requests.main_steps import ProvenFact
@@ -30,7 +30,7 @@ from suyton.domain.request import (
 )
 from suyton.domain.sitting.state import Guest
 from suyton.domain.units.document_settings import OwnBasis
-from suyton.domain.units.province_requests import FoundProvince
+from suyton.domain.units.province_requests.administration import FoundProvince
 
 OpeningT = TypeVar("OpeningT", bound=Opening)
 

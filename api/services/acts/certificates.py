@@ -24,7 +24,7 @@ from suyton.domain.authority import Actor
 from suyton.domain.decision.certificates import BoundCertificate, Unbind, seal_holder_id
 from suyton.domain.documents import DocumentReference, sanitize_file_name
 from suyton.domain.errors import AuthorityUnreadable
-from suyton.domain.units.signing_requests import AuthorityPart, EnterAuthority
+from suyton.domain.units.province_requests.signing import AuthorityPart, EnterAuthority
 from suyton.ports import DocumentStore
 
 

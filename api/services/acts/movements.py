@@ -10,7 +10,8 @@ from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Actor
 from suyton.domain.calendar import to_local_date
-from suyton.domain.movement.movement import LaunchMovement, Movement, OnMovement, SetMovementAllowance
+from suyton.domain.movement.requests import LaunchMovement, OnMovement, SetMovementAllowance
+from suyton.domain.movement.state import Movement
 from suyton.domain.rules.award_rules import CommendationKind
 from suyton.ports import Rulebooks
 

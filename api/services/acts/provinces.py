@@ -26,12 +26,11 @@ from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import OwnPasskeyMissing, StaleRevision, Unknown
 from suyton.domain.rules.edition import Edition, find_edition_in_force
 from suyton.domain.rules.province_rules import BLOC_SCALE_PREFIX
-from suyton.domain.units.document_requests import ContinueNumbers, EnterOffice, UseTemplate
 from suyton.domain.units.own_rule_requests import OnOwnRules, SetAllowance, SetRule
 from suyton.domain.units.province_procedure import ProvinceStage
-from suyton.domain.units.province_requests import DemandKeys, FoundProvince, HandOver
-from suyton.domain.units.province_settings import OnProvinceSettings, ProvinceSettings
-from suyton.domain.units.signing_requests import (
+from suyton.domain.units.province_requests.administration import DemandKeys, FoundProvince, HandOver
+from suyton.domain.units.province_requests.documents import ContinueNumbers, EnterOffice, UseTemplate
+from suyton.domain.units.province_requests.signing import (
     AuthorityPart,
     ChooseReviewingBodies,
     ChooseSigningMode,
@@ -40,6 +39,7 @@ from suyton.domain.units.signing_requests import (
     FetchRevocations,
     UsePicture,
 )
+from suyton.domain.units.province_settings import OnProvinceSettings, ProvinceSettings
 from suyton.ports import Rulebooks
 
 

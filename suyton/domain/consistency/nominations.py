@@ -11,7 +11,7 @@ from suyton.domain.calendar import to_local_date
 from suyton.domain.consistency import remedies
 from suyton.domain.invariants import Invariant, Violation
 from suyton.domain.movement.matching import is_misnamed_in_case, is_named_by, limits_award
-from suyton.domain.movement.movement import Movement
+from suyton.domain.movement.state import Movement
 from suyton.domain.nomination import receipt_date
 from suyton.domain.nomination.candidature import find_contradicting_year
 from suyton.domain.nomination.history import vote_order

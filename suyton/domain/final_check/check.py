@@ -24,7 +24,7 @@ from suyton.domain.final_check.duplicate_awards import (
 from suyton.domain.final_check.namesakes import NamesakeEvidence, judge_namesake
 from suyton.domain.final_check.warnings import build_warning_finding, list_holds_and_measures, list_related_awards
 from suyton.domain.movement.matching import check_movement_not_escaped
-from suyton.domain.movement.movement import Movement
+from suyton.domain.movement.state import Movement
 from suyton.domain.nomination import appraisal
 from suyton.domain.nomination.allowance_use import AllowanceUse, check_within_allowances
 from suyton.domain.nomination.appraisal import Evidence

@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from datetime import date
 from enum import IntEnum, StrEnum
 
-from suyton.domain.movement.movement import Movement
+from suyton.domain.movement.state import Movement
 from suyton.domain.nomination.reservations import Reservation, list_reserved_achievements
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.record.award_names import resolve_imported_award_ids

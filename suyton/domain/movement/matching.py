@@ -5,7 +5,7 @@ from dataclasses import replace
 from datetime import date
 
 from suyton.domain.errors import ListFact, MovementKindNeeded, MovementNotEntered, PeriodOutsideMovement
-from suyton.domain.movement.movement import Movement
+from suyton.domain.movement.state import Movement
 from suyton.domain.names import slugify_name
 from suyton.domain.nomination.candidature import Candidature, get_stated_period
 from suyton.domain.nomination.state import Nomination

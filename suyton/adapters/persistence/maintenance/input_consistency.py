@@ -16,7 +16,7 @@ from suyton.adapters.persistence.tables.organisation import MovementRow
 from suyton.domain.audit import Entry
 from suyton.domain.consistency import nominations, records
 from suyton.domain.invariants import Violation
-from suyton.domain.movement.movement import Movement
+from suyton.domain.movement.state import Movement
 from suyton.domain.nomination.allowance_use import LIVE_STAGES
 from suyton.domain.nomination.opinions import ANSWER_TAGS
 from suyton.domain.nomination.state import Nomination

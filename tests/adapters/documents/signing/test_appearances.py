@@ -14,7 +14,7 @@ from pypdf import PdfReader
 
 from suyton.adapters.documents.rendering import FieldPosition
 from suyton.adapters.documents.signing.number_fields import ANNEX_NUMBER
-from suyton.demo.keys import render_demo_seal_png, render_demo_signature_png
+from suyton.demo.signature_pictures import render_demo_seal_png, render_demo_signature_png
 from suyton.ports.documents import SEAL, SIGNATURE
 from tests.adapters.documents.samples import render_paper
 from tests.adapters.documents.signing.kit import APPEARANCES, SigningKit, render_decision

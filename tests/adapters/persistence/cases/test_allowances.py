@@ -15,7 +15,7 @@ from suyton.adapters.rules import RulePacks
 from suyton.domain.decision.requests import AnnulEntry
 from suyton.domain.decision.state import DecisionKind
 from suyton.domain.errors import AllowanceBelowUse, AllowanceReasonNeeded, AllowanceUsedUp
-from suyton.domain.movement.movement import JoinMovement, LaunchMovement, SetMovementAllowance
+from suyton.domain.movement.requests import JoinMovement, LaunchMovement, SetMovementAllowance
 from suyton.domain.nomination import allowance_use
 from suyton.domain.nomination.incidents import CancellationGround
 from suyton.domain.nomination.requests import (

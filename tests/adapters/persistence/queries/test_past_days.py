@@ -18,7 +18,7 @@ from suyton.domain.ballot.ballot import Choice
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.errors import Unknown
-from suyton.domain.movement.movement import LaunchMovement, ReviewMovement
+from suyton.domain.movement.requests import LaunchMovement, ReviewMovement
 from suyton.domain.nomination.procedure import NominationAct as Do
 from suyton.domain.nomination.procedure import NominationStage as Stage
 from suyton.domain.nomination.state import Clock, Nomination

@@ -1,168 +1,24 @@
-"""A province's thematic movement: launched for a period, joined by units, reviewed at its end.
+"""The acts on a movement."""
 
-The Chairman launches it, and the standing body enters his plan (Law 06/2022/QH15 Art. 16.1b, 17,
-18.3). Those who excel are nominated for an award of the kind ``movement``, with the movement as the
-achievement. It needs no timers, so there is no Temporal workflow.
-"""
-
-from collections.abc import Container, Iterable, Iterator, Mapping
-from dataclasses import dataclass, field, replace
+from collections.abc import Iterable
+from dataclasses import field, replace
 from datetime import date, datetime, timedelta
-from enum import StrEnum
-from functools import partial
 from typing import Literal
 
 from suyton.domain import errors
 from suyton.domain.audit import HASHED_IF_SET
 from suyton.domain.authority import Role
-from suyton.domain.calendar import CLOSE_OF_BUSINESS, HANOI, move_off_day_of_rest
-from suyton.domain.documents import DocumentReference
+from suyton.domain.calendar import move_off_day_of_rest
 from suyton.domain.endpoint import Endpoint, example_file
-from suyton.domain.exception_kinds import CORRECTION, USUAL
+from suyton.domain.movement.procedure import PROCEDURE, MovementStage
+from suyton.domain.movement.state import Movement, MovementHonour, MovementResult
 from suyton.domain.names import slugify_name
-from suyton.domain.procedure import Act, Change, Procedure, Scopes, define_transition, drop_empty_values
+from suyton.domain.procedure import Act, Change, Scopes, drop_empty_values
 from suyton.domain.request import Files, Reason, Request, Text
 from suyton.domain.round.plan import Registration
 from suyton.domain.rules.allowance import Allowance, AllowanceScope, AllowanceTerms, check_allowance
 from suyton.domain.rules.award_rules import CommendationKind, SubjectKind
 from suyton.domain.rules.rulebook import Rulebook
-from suyton.domain.task import Task
-
-
-class MovementStage(StrEnum):
-    NEW = "new"
-    LAUNCHED = "launched"
-    REVIEWED = "reviewed"
-
-
-class MovementAct(StrEnum):
-    LAUNCH = "launch_movement"
-    CORRECT = "correct_movement"
-    SET_LAST_DAY = "set_last_day"
-    JOIN = "join_movement"
-    REPORT = "report_movement"
-    REVIEW = "review_movement"
-    SET_ALLOWANCE = "set_movement_allowance"
-    REMOVE_ALLOWANCE = "remove_movement_allowance"
-
-
-_STAGES_AFTER_LAUNCH = {MovementStage.LAUNCHED, MovementStage.REVIEWED}
-_STANDING = (Role.STANDING_OFFICER,)
-
-# fmt: off
-PROCEDURE: Procedure[MovementAct, MovementStage] = Procedure(
-    "movement",
-    (
-        define_transition(
-            MovementAct.LAUNCH, at={MovementStage.NEW}, to=MovementStage.LAUNCHED, by=_STANDING,
-            tag="standing:movement:launched", departure=USUAL,
-        ),
-        define_transition(
-            MovementAct.CORRECT, at=_STAGES_AFTER_LAUNCH, by=_STANDING,
-            tag="standing:movement:corrected", undone_by=MovementAct.CORRECT, departure=CORRECTION,
-        ),
-        define_transition(
-            MovementAct.SET_LAST_DAY, at=_STAGES_AFTER_LAUNCH, by=_STANDING,
-            tag="standing:movement:last_day_set", undone_by=MovementAct.SET_LAST_DAY, departure=USUAL,
-        ),
-        define_transition(
-            MovementAct.JOIN, at={MovementStage.LAUNCHED}, by=(Role.UNIT_OFFICER,),
-            tag="unit:movement:joined", departure=USUAL,
-        ),
-        define_transition(
-            MovementAct.REPORT, at={MovementStage.LAUNCHED}, by=(Role.UNIT_OFFICER,),
-            tag="unit:movement:reported", undone_by=MovementAct.REPORT, departure=USUAL,
-        ),
-        define_transition(
-            MovementAct.REVIEW, at=_STAGES_AFTER_LAUNCH, to=MovementStage.REVIEWED,
-            by=_STANDING,
-            tag="standing:movement:reviewed", undone_by=MovementAct.REVIEW, departure=USUAL,
-        ),
-        define_transition(
-            MovementAct.SET_ALLOWANCE, at=_STAGES_AFTER_LAUNCH, by=_STANDING,
-            tag="standing:movement:allowance_set", undone_by=MovementAct.REMOVE_ALLOWANCE, departure=USUAL,
-        ),
-        define_transition(
-            MovementAct.REMOVE_ALLOWANCE, at=_STAGES_AFTER_LAUNCH, by=_STANDING,
-            tag="standing:movement:allowance_removed", needs_reason=True, undone_by=MovementAct.SET_ALLOWANCE,
-            departure=USUAL,
-        ),
-    ),
-)
-# fmt: on
-
-
-NOMINATE_TASK = "nominate_for_movement"
-"""The task of a unit that the review has named for an award: to send its dossier."""
-
-
-@dataclass(frozen=True)
-class MovementResult:
-    """A unit's result, also as a percentage of its registered targets."""
-
-    achieved: str
-    percent: int
-
-
-@dataclass(frozen=True)
-class MovementHonour:
-    """The award for which the review names a unit."""
-
-    unit_id: str
-    award_id: str
-
-
-@dataclass(frozen=True)
-class Movement:
-    id: str
-    """The slug of the name under which it was launched, which is also its achievement id."""
-    province_id: str
-    standing_body_id: str
-    name: str
-    begins_on: date
-    ends_on: date
-    plan: str
-    stage: MovementStage
-    stage_since: datetime
-    papers: tuple[DocumentReference, ...] = ()
-    """The files that support its plan, each as ``POST /documents`` returned it."""
-    registrations: Mapping[str, Registration] = field(default_factory=dict)
-    """The registrations by unit id."""
-    review: str = ""
-    revision: int = 0
-    results: Mapping[str, MovementResult] = field(default_factory=dict)
-    """The results by unit id."""
-    honours: tuple[MovementHonour, ...] = ()
-    exemplary: tuple[str, ...] = ()
-    """The honoured units that become exemplary models once they have their award."""
-    conference_on: date | None = None
-    """The day of the conference that reviews it."""
-    dossiers_due_on: date | None = None
-    """The last day for its dossiers. Later ones need their lateness waived."""
-    allowances: tuple[Allowance, ...] = ()
-    """Its own allowances, which apply to its nominations besides those of the rules."""
-    headcounts: Mapping[str, int] = field(default_factory=dict)
-    """How many people take part, by unit id."""
-
-    def check_unit_joined(self, unit_id: str) -> None:
-        if unit_id not in self.registrations:
-            raise errors.NotInMovement(unit=unit_id)
-
-    def find_unit_award_id(self, unit_id: str) -> str:
-        return next((honour.award_id for honour in self.honours if honour.unit_id == unit_id), "")
-
-    def group_units_by_result(self) -> dict[str, list[str]]:
-        """Group the units into ``met``, ``missed`` and ``unreported``, the best result first."""
-        ranked_unit_ids = sorted(self.results, key=lambda unit_id: (-self.results[unit_id].percent, unit_id))
-        return {
-            "met": [unit_id for unit_id in ranked_unit_ids if self.results[unit_id].percent >= 100],
-            "missed": [unit_id for unit_id in ranked_unit_ids if self.results[unit_id].percent < 100],
-            "unreported": sorted(self.registrations.keys() - self.results.keys()),
-        }
-
-    @property
-    def chain(self) -> str:
-        return f"movement:{self.id}"
 
 
 class OnMovement(Request[Movement]):
@@ -224,11 +80,6 @@ class CorrectMovement(OnMovement):
         if case.dossiers_due_on and case.dossiers_due_on < self.begins_on:
             raise errors.LastDayOutside(first=self.begins_on.isoformat())
         return change
-
-
-def is_end_of_running_movement(act: str, until: datetime | None, now: datetime) -> bool:
-    """Return whether a task is to end a movement that is still running, which may last for years."""
-    return act == MovementAct.REVIEW and until is not None and until > now
 
 
 def _set_name_and_period(case: Movement, name: str, begins_on: date, ends_on: date) -> Change[Movement]:
@@ -442,24 +293,3 @@ def list_movement_awards(rulebook: Rulebook) -> tuple[str, ...]:
         if rule.ways(CommendationKind.MOVEMENT)
         and SubjectKind.COLLECTIVE in rule.subjects_for(CommendationKind.MOVEMENT)
     )
-
-
-def list_open_tasks(movement: Movement, nominated_unit_ids: Container[str]) -> Iterator[Task]:
-    """Yield the movement's open tasks.
-
-    Units report, and the standing body reviews, by the last day. Then each unit named for an award sends a dossier,
-    unless it is already nominated.
-    """
-    make_task = partial(Task, movement.chain, since=movement.stage_since, title=movement.name)
-    if movement.stage is MovementStage.LAUNCHED:
-        until = datetime.combine(movement.ends_on, CLOSE_OF_BUSINESS, HANOI)
-        yield make_task(MovementAct.REVIEW.value, Role.STANDING_OFFICER, movement.standing_body_id, until=until)
-        for unit_id in movement.group_units_by_result()["unreported"]:
-            yield make_task(MovementAct.REPORT.value, Role.UNIT_OFFICER, unit_id, until=until)
-
-    dossiers_due_at = (
-        datetime.combine(movement.dossiers_due_on, CLOSE_OF_BUSINESS, HANOI) if movement.dossiers_due_on else None
-    )
-    for honour in movement.honours:
-        if honour.unit_id not in nominated_unit_ids:
-            yield make_task(NOMINATE_TASK, Role.UNIT_OFFICER, honour.unit_id, until=dossiers_due_at)

@@ -1,7 +1,6 @@
 """The acts that create a province, seat its council, require passkeys and hand dossiers to the archive.
 
 The holder of the first invitation link of an empty database creates the province and becomes its administrator.
-`REQUESTS` also lists the acts of `document_requests.py` and `signing_requests.py`.
 """
 
 from dataclasses import replace
@@ -17,25 +16,9 @@ from suyton.domain.names import slugify_name
 from suyton.domain.procedure import Act, Change, drop_empty_values
 from suyton.domain.request import LookedUp
 from suyton.domain.rules.rulebook import Rulebook
-from suyton.domain.units.document_requests import (
-    ContinueNumbers,
-    DropTemplate,
-    EnterOffice,
-    ShareRegister,
-    ShiftPrint,
-    UseTemplate,
-)
 from suyton.domain.units.organisation import Council, Province
 from suyton.domain.units.province_procedure import ProvinceStage
 from suyton.domain.units.province_settings import Handover, OnProvinceSettings, ProvinceSettings
-from suyton.domain.units.signing_requests import (
-    ChooseReviewingBodies,
-    ChooseSigningMode,
-    DropFile,
-    EnterAuthority,
-    FetchRevocations,
-    UsePicture,
-)
 
 
 class FoundProvince(OnProvinceSettings):
@@ -153,23 +136,3 @@ class HandOver(OnProvinceSettings):
         }
         handover = Handover(self.year, self.receipt, self.received_on, taken_chains)
         return Change(replace(case, handover=handover), details)
-
-
-REQUESTS: tuple[type[OnProvinceSettings], ...] = (
-    SeatCouncil,
-    EnterOffice,
-    UseTemplate,
-    DropTemplate,
-    ContinueNumbers,
-    ShareRegister,
-    ChooseSigningMode,
-    ChooseReviewingBodies,
-    DemandKeys,
-    EnterAuthority,
-    FetchRevocations,
-    UsePicture,
-    DropFile,
-    ShiftPrint,
-    HandOver,
-)
-"""The acts on an existing province."""

@@ -1,0 +1,70 @@
+"""The acts on a movement, and the table of who may do them."""
+
+from enum import StrEnum
+
+from suyton.domain.authority import Role
+from suyton.domain.exception_kinds import CORRECTION, USUAL
+from suyton.domain.procedure import Procedure, define_transition
+
+
+class MovementStage(StrEnum):
+    NEW = "new"
+    LAUNCHED = "launched"
+    REVIEWED = "reviewed"
+
+
+class MovementAct(StrEnum):
+    LAUNCH = "launch_movement"
+    CORRECT = "correct_movement"
+    SET_LAST_DAY = "set_last_day"
+    JOIN = "join_movement"
+    REPORT = "report_movement"
+    REVIEW = "review_movement"
+    SET_ALLOWANCE = "set_movement_allowance"
+    REMOVE_ALLOWANCE = "remove_movement_allowance"
+
+
+_STAGES_AFTER_LAUNCH = {MovementStage.LAUNCHED, MovementStage.REVIEWED}
+_STANDING = (Role.STANDING_OFFICER,)
+
+# fmt: off
+PROCEDURE: Procedure[MovementAct, MovementStage] = Procedure(
+    "movement",
+    (
+        define_transition(
+            MovementAct.LAUNCH, at={MovementStage.NEW}, to=MovementStage.LAUNCHED, by=_STANDING,
+            tag="standing:movement:launched", departure=USUAL,
+        ),
+        define_transition(
+            MovementAct.CORRECT, at=_STAGES_AFTER_LAUNCH, by=_STANDING,
+            tag="standing:movement:corrected", undone_by=MovementAct.CORRECT, departure=CORRECTION,
+        ),
+        define_transition(
+            MovementAct.SET_LAST_DAY, at=_STAGES_AFTER_LAUNCH, by=_STANDING,
+            tag="standing:movement:last_day_set", undone_by=MovementAct.SET_LAST_DAY, departure=USUAL,
+        ),
+        define_transition(
+            MovementAct.JOIN, at={MovementStage.LAUNCHED}, by=(Role.UNIT_OFFICER,),
+            tag="unit:movement:joined", departure=USUAL,
+        ),
+        define_transition(
+            MovementAct.REPORT, at={MovementStage.LAUNCHED}, by=(Role.UNIT_OFFICER,),
+            tag="unit:movement:reported", undone_by=MovementAct.REPORT, departure=USUAL,
+        ),
+        define_transition(
+            MovementAct.REVIEW, at=_STAGES_AFTER_LAUNCH, to=MovementStage.REVIEWED,
+            by=_STANDING,
+            tag="standing:movement:reviewed", undone_by=MovementAct.REVIEW, departure=USUAL,
+        ),
+        define_transition(
+            MovementAct.SET_ALLOWANCE, at=_STAGES_AFTER_LAUNCH, by=_STANDING,
+            tag="standing:movement:allowance_set", undone_by=MovementAct.REMOVE_ALLOWANCE, departure=USUAL,
+        ),
+        define_transition(
+            MovementAct.REMOVE_ALLOWANCE, at=_STAGES_AFTER_LAUNCH, by=_STANDING,
+            tag="standing:movement:allowance_removed", needs_reason=True, undone_by=MovementAct.SET_ALLOWANCE,
+            departure=USUAL,
+        ),
+    ),
+)
+# fmt: on
