@@ -53,7 +53,7 @@ class SeasonOptions:
     year: int
     """0 for the year under review."""
     until: Phase = Phase.CLOSING
-    dossiers: int = 400
+    dossier_count: int = 400
     seed: int = 1
 
 
@@ -116,7 +116,7 @@ class Season:
 
         dossiers = generate_dossiers(
             options.seed,
-            options.dossiers,
+            options.dossier_count,
             cycle_nomination_variants(staff.awards_by_id.values()),
             sorted(staff.round_ids_by_unit_id),
             read_subjects(),

@@ -108,7 +108,9 @@ class Staff:
     def _render_and_upload_paper(self, login: str, kind: str, achievement: str, nominee_name: str) -> Json:
         unit = get_officers_unit(self.province, login)
         title = self.player.translate_term("paper", kind)
-        paper = UnitPaper(kind=kind, title=title, year=self.year, deed=achievement, honoured=nominee_name or unit.name)
+        paper = UnitPaper(
+            kind=kind, title=title, year=self.year, deed=achievement, nominee_name=nominee_name or unit.name
+        )
         pdf = render_unit_paper(self.province, unit, paper)
         return self.player.site.get_or_sign_in_user(login).upload_document(f"{title} {self.year}.pdf", kind, pdf)
 

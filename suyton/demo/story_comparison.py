@@ -25,7 +25,7 @@ def list_story_differences(
 def _compare_bloc_with_article(story: Story, round_: Json) -> Iterator[str]:
     article = story.article
     values_by_label = {
-        "số đơn vị": (article.members, len(round_["scores"])),
+        "số đơn vị": (article.member_count, len(round_["scores"])),
         "Khối trưởng": (article.leader_unit_id, round_["leader_unit_id"]),
         "Khối phó": (article.deputy_unit_id, round_["deputy_unit_id"]),
     }
@@ -43,8 +43,8 @@ def _compare_bloc_votes(story: Story, round_: Json) -> Iterator[str]:
     }
     for candidate in story.round.candidates:
         yes_votes = yes_votes_by_case_id.get(build_nomination_id(story.round, candidate))
-        if yes_votes != candidate.votes:
-            yield f"phiếu của khối cho {candidate.unit_id}: cần {candidate.votes}, có {yes_votes}"
+        if yes_votes != candidate.yes_vote_count:
+            yield f"phiếu của khối cho {candidate.unit_id}: cần {candidate.yes_vote_count}, có {yes_votes}"
 
 
 def _compare_council_votes(story: Story, sitting: Json) -> Iterator[str]:

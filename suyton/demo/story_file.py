@@ -16,7 +16,7 @@ class CandidateScript:
     award_id: str
     self_score: Decimal
     checked_score: Decimal
-    votes: int
+    yes_vote_count: int
 
 
 @dataclass(frozen=True)
@@ -69,7 +69,7 @@ class ReportedResult:
 @dataclass(frozen=True)
 class NewspaperArticle:
     source: str
-    members: int
+    member_count: int
     leader_unit_id: str
     deputy_unit_id: str
     outcomes: tuple[ReportedResult, ...]
@@ -109,7 +109,7 @@ def _parse_newspaper_article(section: Section) -> NewspaperArticle:
 
     article = NewspaperArticle(
         source=section.get_text("source"),
-        members=section.get_positive_int("members"),
+        member_count=section.get_positive_int("members"),
         leader_unit_id=section.get_text("leader"),
         deputy_unit_id=section.get_text("deputy"),
         outcomes=tuple(outcomes),
@@ -136,7 +136,7 @@ def _parse_candidate_script(section: Section) -> CandidateScript:
         award_id=section.get_text("award"),
         self_score=_parse_score(section, "self_score"),
         checked_score=_parse_score(section, "checked_score"),
-        votes=_parse_vote_count(section, "votes"),
+        yes_vote_count=_parse_vote_count(section, "votes"),
     )
     section.check_all_keys_read()
     return candidate

@@ -59,7 +59,7 @@ class DemoColleagues:
         unit = get_officers_unit(province, unit_id)
         title = Wording.load().get_label("vi", "paper", kind)
         return render_unit_paper(
-            province, unit, UnitPaper(kind=kind, title=title, year=year, deed=achievement, honoured=unit.name)
+            province, unit, UnitPaper(kind=kind, title=title, year=year, deed=achievement, nominee_name=unit.name)
         )
 
     def _describe_tour(self, unit_id: str, year: int) -> ProvinceFile:

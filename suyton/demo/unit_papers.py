@@ -45,7 +45,7 @@ class UnitPaper:
     title: str
     year: int
     deed: str
-    honoured: str
+    nominee_name: str
 
 
 def get_officers_unit(province: ProvinceFile, login: str) -> Unit:
@@ -60,7 +60,7 @@ def render_unit_paper(province: ProvinceFile, unit: Unit, paper: UnitPaper) -> b
     issuing_office = read_office_file(province.province.id)
     issuing_body = build_unit_issuing_body(unit, issuing_office)
     dated_on = min(date(paper.year, *SUBMISSION_MONTH_AND_DAY), datetime.now(HANOI).date())
-    params = {"unit": issuing_body.name, "honoured": paper.honoured, "year": paper.year, "deed": paper.deed}
+    params = {"unit": issuing_body.name, "honoured": paper.nominee_name, "year": paper.year, "deed": paper.deed}
     context = {
         "title": f"{paper.title} năm {paper.year}: {unit.name}",
         "letterhead": issuing_office.build_letterhead(issuing_body, SYMBOLS.get(paper.kind, "BC"), day=dated_on),

@@ -293,8 +293,7 @@ class Assignment:
     valid_from: datetime
     valid_to: datetime | None = None
     paper: PaperAssignment | None = None
-    """The hand-signed decision, if his office entered one; None if he made the assignment online.
-    """
+    """The document that was signed by hand, if his office entered one; None if he made the assignment online."""
 
     @property
     def is_void(self) -> bool:

@@ -37,6 +37,7 @@ class EmailPreferences:
 
     account_id: str
     address: str
+    """The e-mail address."""
     language: Literal["vi", "en"]
     chosen_at: datetime
     due: EmailFrequency = EmailFrequency.MORNING

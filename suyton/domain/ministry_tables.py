@@ -93,13 +93,15 @@ class TableLine:
         return not self.reach or not {Reach.PROVINCE, Reach.BLOC}.isdisjoint(self.reach)
 
     @property
-    def narrows(self) -> Mapping[str, tuple[str | None, ...]]:
+    def accepted_values_by_field(self) -> Mapping[str, tuple[str | None, ...]]:
         """The line's non-empty filters, as the accepted values by field name."""
         field_names = ("award_id", "kind", "subject_kind", "occupation", "reach", "length")
         return {name: getattr(self, name) for name in field_names if getattr(self, name)}
 
     def matches_category(self, category: HonourCategory | MovementCategory) -> bool:
-        return self.number != "" and all(getattr(category, name) in values for name, values in self.narrows.items())
+        return self.number != "" and all(
+            getattr(category, name) in values for name, values in self.accepted_values_by_field.items()
+        )
 
 
 @dataclass(frozen=True)

@@ -26,7 +26,7 @@ class UndoRule:
     """Empty if the undo's own name and facts say what it reverses."""
     same_fact: str = ""
     """A fact that both entries must share."""
-    amendments: Collection[str] = ()
+    amendment_tags: Collection[str] = ()
     """Later acts that amended the reversed one, and fall with it."""
 
 
@@ -37,8 +37,8 @@ UNDO_RULES: Mapping[str, UndoRule] = {
     "council:paper_count:refused": UndoRule({"council:paper_count:entered"}),
     "bloc:paper_count:annulled": UndoRule({"bloc:nomination:acclaimed", "bloc:nomination:not_acclaimed"}),
     "council:paper_count:annulled": UndoRule({"council:nomination:recommended", "council:nomination:not_recommended"}),
-    ENTRY_ANNULLED: UndoRule({ISSUED_ON_PAPER}, amendments={ENTRY_CORRECTED}),
-    NUMBER_RELEASED: UndoRule({"clerk:decision:numbered"}, amendments={RENUMBERED}),
+    ENTRY_ANNULLED: UndoRule({ISSUED_ON_PAPER}, amendment_tags={ENTRY_CORRECTED}),
+    NUMBER_RELEASED: UndoRule({"clerk:decision:numbered"}, amendment_tags={RENUMBERED}),
     "decision:nomination:decision_undone": UndoRule({"decision:nomination:awarded", "decision:nomination:forwarded"}),
     "decision:nomination:correction_undone": UndoRule({"decision:nomination:corrected"}),
     "decision:nomination:cancellation_undone": UndoRule({"decision:nomination:cancelled"}),
@@ -51,7 +51,7 @@ UNDO_RULES: Mapping[str, UndoRule] = {
 }
 """The rule of each audit tag that undoes something."""
 
-LINKED_TAGS = frozenset(tag for undo, rule in UNDO_RULES.items() for tag in (undo, *rule.tags, *rule.amendments))
+LINKED_TAGS = frozenset(tag for undo, rule in UNDO_RULES.items() for tag in (undo, *rule.tags, *rule.amendment_tags))
 """The tags of all entries that `UndoLinks` needs."""
 
 
@@ -97,7 +97,7 @@ class UndoLinks:
         for earlier_entry in reversed(earlier_entries):
             if _get_key(earlier_entry) in self._undos_by_undone_act:
                 continue
-            if earlier_entry.entry.tag in rule.amendments:
+            if earlier_entry.entry.tag in rule.amendment_tags:
                 amendments.append(earlier_entry)
             elif (
                 earlier_entry.entry.tag in rule.tags and earlier_entry.entry.facts.get(rule.same_fact) == shared_detail

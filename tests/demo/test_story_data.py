@@ -20,7 +20,7 @@ STORY = read_story(FILE)
 def test_the_papers_of_a_round_add_up_to_its_votes(script):
     papers = [build_scripted_voter_choices(script, voter) for voter in range(len(script.candidates))]
     yes = Counter(nom for paper in papers for nom, choice in paper.items() if choice == "yes")
-    expected = {build_nomination_id(script, c): c.votes for c in script.candidates if c.votes}
+    expected = {build_nomination_id(script, c): c.yes_vote_count for c in script.candidates if c.yes_vote_count}
     assert dict(yes) == expected
     assert all(len(paper) == len(script.candidates) for paper in papers)
 
@@ -52,7 +52,7 @@ def test_the_bloc_of_the_story_is_the_bloc_of_the_province_and_of_the_article():
         for year in province_file().bloc_years
         if (year.bloc_id, year.year) == (STORY.round.bloc_id, STORY.round.year)
     )
-    assert len(year.member_unit_ids) == STORY.article.members
+    assert len(year.member_unit_ids) == STORY.article.member_count
     assert {c.unit_id for c in STORY.round.candidates} == set(year.member_unit_ids)
     assert year.leader_unit_id == STORY.article.leader_unit_id
     assert year.deputy_unit_id == STORY.article.deputy_unit_id

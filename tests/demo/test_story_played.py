@@ -127,7 +127,7 @@ def _swapped() -> Story:
 
 
 def _fewer_votes() -> Story:
-    first = replace(STORY.round.candidates[0], votes=9)
+    first = replace(STORY.round.candidates[0], yes_vote_count=9)
     candidates = (first, *STORY.round.candidates[1:])
     return replace(STORY, round=replace(STORY.round, candidates=candidates))
 
@@ -140,7 +140,7 @@ BY_THE_CHAIRMAN = tuple(replace(decision, signer_login="chu-tich") for decision 
     [
         (_swapped(), ["so-giao-duc", "so-lao-dong"]),
         (_fewer_votes(), ["ban-dan-toc"]),
-        (_with_article(members=11), ["11"]),
+        (_with_article(member_count=11), ["11"]),
         (_with_article(leader_unit_id="so-y-te"), ["Khối trưởng"]),  # bloc leader
         (_with_article(deputy_unit_id="so-y-te"), ["Khối phó"]),  # deputy
         (_with_sitting(member_count=14), ["14"]),

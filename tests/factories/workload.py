@@ -97,7 +97,7 @@ def script_of(shape: Workload, bloc: int) -> RoundScript:
             award_id=MERIT if place else FLAG,
             self_score=Decimal(99 - place),
             checked_score=Decimal(98 - place),
-            votes=shape.units,
+            yes_vote_count=shape.units,
         )
         for place, unit in enumerate(units)
     )

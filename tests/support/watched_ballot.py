@@ -29,7 +29,9 @@ SCRIPT = RoundScript(
     2024,
     "pho-khoi",
     tuple(
-        CandidateScript(unit_id=u, award_id=CERTIFICATE, self_score=Decimal(90), checked_score=Decimal(90), votes=0)
+        CandidateScript(
+            unit_id=u, award_id=CERTIFICATE, self_score=Decimal(90), checked_score=Decimal(90), yes_vote_count=0
+        )
         for u in UNITS
     ),
 )

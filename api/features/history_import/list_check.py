@@ -188,13 +188,13 @@ def _plan_import(
         return SpreadsheetFindings(faults=faults, warnings=warnings), []
 
     plan = imports.plan_import(list(rows.values()), ctx.province.standing_body_id, check.complete_years, ctx.awards)
-    if plan.conflicts:
-        conflicting_entries = (spreadsheet.rows[positions[row_index]] for row_index in plan.conflicts)
+    if plan.conflicting_row_positions:
+        conflicting_entries = (spreadsheet.rows[positions[row_index]] for row_index in plan.conflicting_row_positions)
         faults = [entry.build_cell_error("rating", "cell_fault.rating_conflict") for entry in conflicting_entries]
         return SpreadsheetFindings(faults=faults, warnings=warnings), []
 
-    results = {positions[row_index]: RowResult(ctx.say("list.kept_apart")) for row_index in plan.kept_apart}
-    results |= {positions[row_index]: RowResult(is_known=True) for row_index in plan.known}
+    results = {positions[row_index]: RowResult(ctx.say("list.kept_apart")) for row_index in plan.namesake_row_positions}
+    results |= {positions[row_index]: RowResult(is_known=True) for row_index in plan.unchanged_row_positions}
 
     batches = encode_batches(plan.changes)
     digest = sha256()

@@ -139,7 +139,9 @@ def build_scripted_voter_choices(script: RoundScript, voter_index: int) -> dict[
     """Build one voter's choices. A candidate gets its yes votes from itself and the voters listed after it."""
     voter_count = len(script.candidates)
     return {
-        build_nomination_id(script, candidate): "yes" if (voter_index - index) % voter_count < candidate.votes else "no"
+        build_nomination_id(script, candidate): "yes"
+        if (voter_index - index) % voter_count < candidate.yes_vote_count
+        else "no"
         for index, candidate in enumerate(script.candidates)
     }
 
@@ -170,7 +172,7 @@ def upload_dossier_paper(player: StoryPlayer, login: str, kind: str, year: int) 
     except LookupError:
         return user.upload_document(f"{kind}-{login}-{year}.txt", kind, f"{title} năm {year}: {login}.\n")
     paper = UnitPaper(
-        kind=kind, title=title, year=year, deed=_invent_unit_achievement(unit.id, year), honoured=unit.name
+        kind=kind, title=title, year=year, deed=_invent_unit_achievement(unit.id, year), nominee_name=unit.name
     )
     return user.upload_document(f"{title} {year}.pdf", kind, render_unit_paper(province, unit, paper))
 

@@ -28,7 +28,7 @@ def _build_candidate(
         award_id=award_id,
         self_score=Decimal(self_score or score),
         checked_score=Decimal(score),
-        votes=yes_vote_count,
+        yes_vote_count=yes_vote_count,
     )
 
 

@@ -60,7 +60,7 @@ class UnitChange:
     account_id: str
     at: datetime
     parent_name: str
-    ending: UnitEnding | None = None
+    merger: UnitEnding | None = None
     """The merger that the entry recorded."""
 
 
@@ -125,7 +125,7 @@ class UnitTimeline:
         unit = self._units[change.unit_id]
         current_unit = self._current_units.get_history(change.unit_id)
         if change.tag != PARENT_SET:
-            return replace(unit, ending=change.ending)
+            return replace(unit, ending=change.merger)
         if change.id == self._last_parent_change[change.unit_id]:
             return replace(unit, parent_id=current_unit.parent_id)
 

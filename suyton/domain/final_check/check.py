@@ -82,9 +82,9 @@ class FinalEvidence:
     """The current facts about a case's nominee, from all of their linked records."""
 
     record: SubjectRecord
-    rivals: tuple[Repeat, ...] = ()
+    competing_repeats: tuple[Repeat, ...] = ()
     """Their other cases that have reserved the same achievement, year or once-only award, or share the decision."""
-    uses: Sequence[AllowanceUse] = ()
+    allowance_uses: Sequence[AllowanceUse] = ()
     prizes: SameDayPrizes = SameDayPrizes()
     movements: Sequence[Movement] = ()
     """The movements of its province. They may be left out unless the case is for a movement."""
@@ -118,7 +118,7 @@ class FinalCheck:
     def list_repeats(self) -> list[Repeat]:
         honour_repeats = list_repeated_honours(self.case, self.evidence.record, self.rulebook)
         prize_repeats = [Repeat(Repeated.PRIZE, Progress.GRANTED)] if self.evidence.prizes.is_overpaid else []
-        return [*honour_repeats, *self.evidence.rivals, *prize_repeats]
+        return [*honour_repeats, *self.evidence.competing_repeats, *prize_repeats]
 
     def check_may_reach(self, step: Progress) -> None:
         """Raise if a repeated award, a wrong prize deduction or an allowance bars the case from reaching ``step``.
@@ -144,7 +144,7 @@ class FinalCheck:
         if step is Progress.GRANTED and self.evidence.prizes.is_underpaid:
             raise errors.OtherTitleNotIssued(name=self.case.honoured_name)
         check_movement_not_escaped(self.case, self.evidence.movements)
-        check_within_allowances(self.case, self.evidence.uses)
+        check_within_allowances(self.case, self.evidence.allowance_uses)
 
     def list_findings(self, at: datetime, min_progress: Progress = Progress.PASSED) -> tuple[Finding, ...]:
         """List findings against the award: repeats that have come at least so far, unmet conditions and warnings."""

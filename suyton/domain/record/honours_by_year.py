@@ -14,7 +14,7 @@ class YearsHonoured:
     subject: SubjectRecord
     awards: Mapping[int, tuple[str, ...]]
     """Award ids by year, without cancelled ones."""
-    last: int
+    latest_year: int
     """The latest year of the requested award, or of any award; 0 for none."""
     imported_from: Mapping[int, Mapping[str, str]] = field(default_factory=dict)
     """For imported awards, the hash of their list, by year and award id."""

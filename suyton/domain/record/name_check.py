@@ -12,13 +12,13 @@ class RecordNames:
     """The name on a record, and those that it had before or after a correction."""
 
     name: str
-    former: frozenset[str] = frozenset()
+    former_names: frozenset[str] = frozenset()
     is_complete: bool = True
     """Whether all its names are known. A destroyed dossier may have held a correction."""
 
     def includes_name(self, name: str) -> bool:
         """Return whether the name matches, also without diacritics or a namesake suffix."""
-        full_names = (self.name, *self.former)
+        full_names = (self.name, *self.former_names)
         known_names = {*full_names, *map(strip_namesake_suffix, full_names)}
         return any(
             is_same_name(name, known_name) or is_same_name(name, fold_for_search(known_name))
@@ -28,7 +28,7 @@ class RecordNames:
     def includes_similar_name(self, name: str) -> bool:
         """Return whether the name matches one on record, allowing for one typing error."""
         return self.includes_name(name) or any(
-            differ_by_typo(name, known_name) for known_name in (self.name, *self.former)
+            differ_by_typo(name, known_name) for known_name in (self.name, *self.former_names)
         )
 
 

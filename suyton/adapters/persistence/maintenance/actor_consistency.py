@@ -168,7 +168,7 @@ def _read_unit_changes(session: Session) -> Sequence[UnitChange]:
             )
             if tag == MERGED:
                 day = date.fromisoformat(details["effective_on"])
-                change = replace(change, ending=UnitEnding(day, details["decision_number"], details["successor"]))
+                change = replace(change, merger=UnitEnding(day, details["decision_number"], details["successor"]))
             changes.append(change)
     return changes
 

@@ -200,7 +200,8 @@ def _build_non_count_table_filters(filters: NominationFilter, table: type[Nomina
 
     for report_row in filters.report_rows:
         conditions += [
-            _is_any_of(getattr(table, column_name), values) for column_name, values in report_row.narrows.items()
+            _is_any_of(getattr(table, column_name), values)
+            for column_name, values in report_row.accepted_values_by_field.items()
         ]
     if filters.decided_between is not None:
         first_day, last_day = filters.decided_between

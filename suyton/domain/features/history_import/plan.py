@@ -85,11 +85,11 @@ class HistoryPlan:
     new_record_count: int = 0
     known_fact_count: int = 0
     """The facts that are on record already, or repeat an earlier row."""
-    conflicts: list[int] = field(default_factory=list)
+    conflicting_row_positions: list[int] = field(default_factory=list)
     """The positions of the rows whose rating differs from another one of that person and year."""
-    known: list[int] = field(default_factory=list)
+    unchanged_row_positions: list[int] = field(default_factory=list)
     """The positions of the rows that add no fact."""
-    kept_apart: list[int] = field(default_factory=list)
+    namesake_row_positions: list[int] = field(default_factory=list)
     """The positions of the rows whose new record may be a duplicate."""
 
 
@@ -106,7 +106,7 @@ class MatchedRecord:
     subject: Subject
     is_new: bool = False
     namesake_ids: tuple[str, ...] = ()
-    named: Subject | None = None
+    named_record: Subject | None = None
     """The record that the row names, which may have been joined to `subject`. It gets the facts, and so keeps them
     if the two are parted."""
 
@@ -180,13 +180,13 @@ def _match_or_build_record(
     records = candidates.list_for(identity)
     match = match_identity(identity, records)
     if match.outcome is MatchOutcome.SAME and match.records[0].id not in contested_ids:
-        return MatchedRecord(match.records[0], named=find_named_record(identity, match.records[0], records))
+        return MatchedRecord(match.records[0], named_record=find_named_record(identity, match.records[0], records))
 
     # An earlier import may already have given this row a record apart from its namesakes. Do not create another.
     exact_records = [record for record in records if _has_exactly_these_details(record, identity)]
     for record in exact_records:
         if len(exact_records) == 1 or record.id.startswith(_KEPT_APART):
-            return MatchedRecord(follow_joins(record, records), named=record)
+            return MatchedRecord(follow_joins(record, records), named_record=record)
 
     new_record = build_new_record(identity, standing_body_id, candidates.by_id, _KEPT_APART if exact_records else "")
     candidates.add(new_record)
@@ -313,7 +313,7 @@ def plan_history_import(
         new_facts_by_record: defaultdict[Subject, list[ListedFact]] = defaultdict(list)
         for position in positions:
             row_facts = added_facts.link_known_initiatives(known_facts.link_known_initiatives(rows[position].facts))
-            record = matches[position].named or match.subject
+            record = matches[position].named_record or match.subject
             listed_facts_by_record[record] += row_facts
             new_facts_by_record[record] += _plan_row(plan, position, row_facts, match, known_facts, added_facts)
 
@@ -353,7 +353,7 @@ def _plan_row(
         (known_facts.contradicts(fact) or added_facts.contradicts(fact)) and not known_facts.includes(fact)
         for fact in row_facts
     ):
-        plan.conflicts.append(position)
+        plan.conflicting_row_positions.append(position)
 
     new_facts = list(known_facts.take_new_facts(row_facts))
     for fact in new_facts:
@@ -361,9 +361,9 @@ def _plan_row(
 
     plan.known_fact_count += len(row_facts) - len(new_facts)
     if not new_facts:
-        plan.known.append(position)
+        plan.unchanged_row_positions.append(position)
     elif match.namesake_ids:
-        plan.kept_apart.append(position)
+        plan.namesake_row_positions.append(position)
     return new_facts
 
 

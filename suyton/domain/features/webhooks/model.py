@@ -104,13 +104,16 @@ class Subscription:
     name: str
     """The name of the receiving system."""
     address: str
+    """The URL to which the events are sent."""
     key: str
     """The public key that verifies messages (`whpk_…`). The private key is stored apart, encrypted.
     """
     stage: SubscriptionStage
     stage_since: datetime
     key_before: str = ""
+    """The previous public key; empty if the key was never changed."""
     both_until: datetime | None = None
+    """Until when messages are signed with the previous key too."""
     types: tuple[str, ...] = ()
     """The event types to send; empty for all."""
     revision: int = 0

@@ -202,7 +202,9 @@ def test_a_list_that_rates_a_moved_person_differently_under_each_unit_has_a_conf
         build_history_row(Rating(2019, RatingLevel.GOOD)),
         build_history_row(Rating(2019, RatingLevel.EXCELLENT), unit_id=B),
     ]
-    assert people_office.database.history_imports.plan_import(rows, "so-noi-vu", range(0)).conflicts == [1]
+    assert people_office.database.history_imports.plan_import(
+        rows, "so-noi-vu", range(0)
+    ).conflicting_row_positions == [1]
 
 
 def build_initiative(unit_id=UNIT, scope="grassroots"):

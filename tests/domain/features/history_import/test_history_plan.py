@@ -112,4 +112,4 @@ def test_a_list_cannot_rate_a_moved_person_differently_under_each_unit(earlier_i
         HistoryRow(LISTED, (Rating(2025, RatingLevel.EXCELLENT),)),
         HistoryRow(replace(LISTED, unit_id=later.unit_id), (Rating(2025, RatingLevel(level)),)),
     ]
-    assert plan(rows, [LAN, later]).conflicts == conflicts
+    assert plan(rows, [LAN, later]).conflicting_row_positions == conflicts
