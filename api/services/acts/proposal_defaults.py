@@ -38,8 +38,8 @@ def fill_proposal_defaults(
     """Fill in omitted fields; raise NotAuthorised, UnitNeeded, BlocNotAcceptingNominations, PossibleNamesake, AwardUnknown, RouteUnknown or AwardOnlyForBlocUnits.
 
     The defaults are the actor's only unit, the achievement's year or the year under review, the bloc's open round, the
-    award's only options, and the subject with the given name in the unit's records. With ``new_details_are_ambiguous``, a record
-    that lacks the given birth or staff number counts as a possible namesake.
+    award's only options, and the subject with the given name in the unit's records. With
+    ``new_details_are_ambiguous``, a record that lacks the given birth or staff number counts as a possible namesake.
     """
     now = datetime.now(UTC)
     today = to_local_date(now)
