@@ -93,7 +93,7 @@ class EligibilityShown:
     """Other records that may be the nominee's, whose facts count only once joined. Only for the central offices."""
     confirmable: tuple[ConfirmableFact, ...] = ()
     """The facts that the pass can confirm. Only for the standing body, during the appraisal."""
-    doubts: tuple[WarningShown, ...] = ()
+    warnings: tuple[WarningShown, ...] = ()
     """All that the appraisal page warns of besides the findings, such as a hold, a namesake, a copied report or an
     exceeded allowance. Only for the standing body, during the appraisal."""
 

@@ -28,9 +28,9 @@ def load_findings(
 
 def load_appraisal_findings(database: Database, reader: Reader, case: Nomination) -> list[Finding]:
     """List the findings that the appraiser should see in addition to the eligibility verdict."""
-    doubts = database.final_checks.list_warnings(case, reader.at)
-    _log_read_if_disciplinary(database, reader, case, doubts)
-    return doubts
+    warnings = database.final_checks.list_warnings(case, reader.at)
+    _log_read_if_disciplinary(database, reader, case, warnings)
+    return warnings
 
 
 def _log_read_if_disciplinary(

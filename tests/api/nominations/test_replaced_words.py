@@ -32,9 +32,9 @@ async def test_the_appraiser_and_the_auditor_see_the_words_before_and_after_a_re
     assert (facts["old_summary"], facts["new_summary"]) == ("Cứu 2 người", "Cứu 20 người")
     assert (facts["old_post"], facts["new_post"]) == ("Chuyên viên", "")
 
-    doubts = " ".join(doubt["text"] for doubt in (await office.read(f"{path}/eligibility"))["doubts"])
+    warnings = " ".join(warning["text"] for warning in (await office.read(f"{path}/eligibility"))["warnings"])
     page = await open_as(anonymous_client, STANDING_BODY, path)
-    for words in (doubts, page.words):
+    for words in (warnings, page.words):
         assert "Tóm tắt thành tích: “Cứu 2 người” → “Cứu 20 người”" in words
         assert "Chức vụ: “Chuyên viên” → (để trống)" in words
         assert "Xưng hô: (để trống) → “Ông”" in words

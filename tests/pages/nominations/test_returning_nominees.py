@@ -433,8 +433,8 @@ async def test_only_a_reader_of_both_records_is_told_of_the_other_nomination(off
     appraisal_page = await open_as(office.visitor, "so-noi-vu", f"/nominations/{case.id}")
     assert "cũng đã đề nghị" in appraisal_page.words  # "has also nominated"
     standing_body = await sign_in_client(office.visitor, "so-noi-vu")
-    doubts = (await standing_body.read(f"/nominations/{case.id}/eligibility"))["doubts"]
-    assert {"nominee_moved", "nominated_by_new_unit"} <= {doubt["code"] for doubt in doubts}
+    warnings = (await standing_body.read(f"/nominations/{case.id}/eligibility"))["warnings"]
+    assert {"nominee_moved", "nominated_by_new_unit"} <= {warning["code"] for warning in warnings}
 
 
 async def test_ticked_facts_follow_a_change_of_the_year(office, name):
