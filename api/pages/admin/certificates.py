@@ -30,7 +30,7 @@ def list_certificates(ctx: SignedIn) -> Response:
         raise HTTPException(404)
 
     bindings = ctx.container.database.certificates.all_bound(province_id)
-    holders = list_signers_and_seal_holder(ctx, province_id)
+    holder_names_by_id = list_signers_and_seal_holder(ctx, province_id)
     health = ctx.container.health
     fetches_revocations = ctx.container.paper_sources.issuing_offices.get_document_settings(
         province_id
@@ -38,28 +38,31 @@ def list_certificates(ctx: SignedIn) -> Response:
 
     return ctx.render_page(
         "province/certificates.html",
-        certificates=sorted(bindings, key=lambda binding: (binding.unbound_at is not None, binding.bound_at)),
-        holders=holders,
-        without=[
-            name for holder, name in holders.items() if not _has_certificate_not_expiring_soon(ctx, holder, bindings)
+        bindings=sorted(bindings, key=lambda binding: (binding.unbound_at is not None, binding.bound_at)),
+        holder_names_by_id=holder_names_by_id,
+        names_without_certificate=[
+            name
+            for holder_id, name in holder_names_by_id.items()
+            if not _has_certificate_not_expiring_soon(ctx, holder_id, bindings)
         ],
-        untrusted={
+        problems_by_fingerprint={
             binding.certificate.fingerprint: ctx.format_refusal_message(problem.code, problem.facts)
             for binding in bindings
             if binding.is_bound_at(ctx.now) and (problem := health.find_certificate_problem(binding.certificate))
         },
-        without_file={
+        fingerprints_without_file={
             binding.certificate.fingerprint
             for binding in bindings
             if fetches_revocations and not ctx.container.database.certificates.file(binding.certificate.fingerprint)
         },
-        authorities=f"/provinces/{province_id}/authorities",
-        ends_soon=ctx.now + EXPIRY_WARNING_PERIOD,
-        days=EXPIRY_WARNING_PERIOD.days,
+        authorities_url=f"/provinces/{province_id}/authorities",
+        expiry_warning_until=ctx.now + EXPIRY_WARNING_PERIOD,
+        warning_day_count=EXPIRY_WARNING_PERIOD.days,
     )
 
 
 def list_signers_and_seal_holder(ctx: PageContext, province_id: str) -> dict[str, str]:
+    """Map the id of each possible holder of a certificate to its name: the signers, and the office's seal."""
     signers = ctx.container.database.accounts.list_role_holders(
         {Role.CHAIRMAN, Role.VICE_CHAIRMAN}, province_id, ctx.now
     )
@@ -67,10 +70,10 @@ def list_signers_and_seal_holder(ctx: PageContext, province_id: str) -> dict[str
     return {account.id: ctx.name_lookup.names_by_account_id[account.id] for account, _ in signers} | seal
 
 
-def _has_certificate_not_expiring_soon(ctx: PageContext, holder: str, bindings: Sequence[BoundCertificate]) -> bool:
+def _has_certificate_not_expiring_soon(ctx: PageContext, holder_id: str, bindings: Sequence[BoundCertificate]) -> bool:
     until = ctx.now + EXPIRY_WARNING_PERIOD
     return any(
-        binding.holder == holder and binding.is_bound_at(ctx.now) and binding.certificate.valid_to > until
+        binding.holder == holder_id and binding.is_bound_at(ctx.now) and binding.certificate.valid_to > until
         for binding in bindings
     )
 

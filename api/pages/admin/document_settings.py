@@ -96,18 +96,18 @@ class PaperSettingsTab(StrEnum):
 @router.get("/{province_id}/office")
 def show_letterhead_settings(province_id: str, ctx: SignedIn) -> Response:
     offices = ctx.container.paper_sources.issuing_offices
-    defaults = offices.get_default_office(province_id)
+    default_office = offices.get_default_office(province_id)
     return render_province_tab(
         ctx,
         province_id,
         PaperSettingsTab.OFFICE,
         may_enter=EnterOffice.act in list_allowed_province_acts(ctx, province_id),
-        groups=LETTERHEAD_FIELD_GROUPS,
-        shown_now=_get_current_letterhead(ctx, province_id),
-        along=defaults.overridable_details,
-        laws=[
+        field_rows_by_group=LETTERHEAD_FIELD_GROUPS,
+        letterhead=_get_current_letterhead(ctx, province_id),
+        default_letterhead=default_office.overridable_details,
+        legal_basis_options=[
             (basis.text, _describe_legal_basis(ctx, basis))
-            for basis in defaults.legal_bases
+            for basis in default_office.legal_bases
             if basis.is_unexpired_on(ctx.today)
         ],
         previews_by_kind=_render_letterhead_previews(ctx, province_id, ctx.redisplayed_form)
@@ -119,28 +119,28 @@ def show_letterhead_settings(province_id: str, ctx: SignedIn) -> Response:
 @router.get("/{province_id}/templates")
 def list_paper_templates(province_id: str, ctx: SignedIn) -> Response:
     sources = ctx.container.paper_sources
-    own_templates = sources.issuing_offices.get_document_settings(province_id).templates
+    province_templates = sources.issuing_offices.get_document_settings(province_id).templates
     acts = list_allowed_province_acts(ctx, province_id)
     draft_options = ctx.build_select_options("draft", DraftPaper)
     options_by_request: FormOptionsByRequest = {
         UseTemplate: FormOptions({"draft": draft_options}, file_fields=[FileField("draft_template", is_required=True)]),
         DropTemplate: FormOptions(
-            {"draft": [(draft, label) for draft, label in draft_options if draft in own_templates]}
+            {"draft": [(draft, label) for draft, label in draft_options if draft in province_templates]}
         ),
     }
     request_classes: list[type[OnProvinceSettings]] = [UseTemplate]
-    if own_templates:
+    if province_templates:
         request_classes.append(DropTemplate)
 
     return render_province_tab(
         ctx,
         province_id,
         PaperSettingsTab.TEMPLATES,
-        own=own_templates,
-        drafts=tuple(DraftPaper),
-        sampled=KINDS_WITH_SAMPLES,
-        kinds=[kind for kind in DocumentKind if kind not in KINDS_WITH_SAMPLES],
-        is_own=sources.renderer.has_custom_template,
+        province_templates_by_draft=province_templates,
+        word_draft_kinds=tuple(DraftPaper),
+        kinds_with_samples=KINDS_WITH_SAMPLES,
+        kinds_without_samples=[kind for kind in DocumentKind if kind not in KINDS_WITH_SAMPLES],
+        has_custom_template=sources.renderer.has_custom_template,
         forms=build_fillable_act_forms(
             ctx, [request_class for request_class in request_classes if request_class.act in acts], options_by_request
         ),
@@ -158,14 +158,14 @@ def list_number_series(province_id: str, ctx: SignedIn) -> Response:
     automatic_symbols = [GOLDEN_BOOK_SERIES] if is_shared else symbols
     options_by_request: FormOptionsByRequest = {
         ContinueNumbers: FormOptions({"symbol": [(symbol, symbol) for symbol in automatic_symbols]}),
-        ShareRegister: FormOptions(defaults={"is_shared": is_shared}),
+        ShareRegister: FormOptions(defaults={"is_register_shared": is_shared}),
     }
     return render_province_tab(
         ctx,
         province_id,
         PaperSettingsTab.NUMBERS,
-        numbers=next_numbers,
-        is_shared=is_shared,
+        next_numbers_by_symbol=next_numbers,
+        is_register_shared=is_shared,
         automatic_symbols=automatic_symbols,
         forms=build_fillable_act_forms(ctx, [ContinueNumbers, ShareRegister], options_by_request)
         if may_set_numbers
@@ -178,8 +178,10 @@ def show_signing_mode(province_id: str, ctx: SignedIn) -> Response:
     check_province_staff(ctx, province_id)
     settings = ctx.container.paper_sources.issuing_offices.get_document_settings(province_id)
     body_ids = settings.reviewer_body_ids
-    offices = ctx.name_lookup.list_assignable_roles(province_id)
-    offered_ids = [office.scope_id for office in offices if office.role is Role.DRAFT_REVIEWER]
+    assignable_roles = ctx.name_lookup.list_assignable_roles(province_id)
+    offered_body_ids = [
+        role_at_scope.scope_id for role_at_scope in assignable_roles if role_at_scope.role is Role.DRAFT_REVIEWER
+    ]
     allowed_acts = list_allowed_province_acts(ctx, province_id)
     return render_province_tab(
         ctx,
@@ -187,12 +189,12 @@ def show_signing_mode(province_id: str, ctx: SignedIn) -> Response:
         PaperSettingsTab.SIGNING,
         policy=settings.signing,
         modes=tuple(SigningMode),
-        may_choose=ChooseSigningMode.act in allowed_acts,
+        may_choose_mode=ChooseSigningMode.act in allowed_acts,
         reviewer_body_ids=body_ids,
         staffed_body_ids=ctx.container.database.accounts.list_staffed_scopes(Role.DRAFT_REVIEWER, body_ids, ctx.now),
-        body_names={
+        body_names_by_id={
             body_id: ctx.name_lookup.get_role_scope_name(Role.DRAFT_REVIEWER, body_id)
-            for body_id in (*offered_ids, *body_ids)
+            for body_id in (*offered_body_ids, *body_ids)
         },
         step_count=max(MIN_REVIEW_STEPS_OFFERED, len(body_ids) + 1),
         may_choose_reviewers=ChooseReviewingBodies.act in allowed_acts,
@@ -227,17 +229,17 @@ def show_archive_handover(province_id: str, ctx: SignedIn) -> Response:
         PaperSettingsTab.ARCHIVE,
         year=year,
         years=years,
-        due=load_retention_periods().compute_handover_deadline(year),
-        source=load_retention_periods().handover_citation.source,
+        due_on=load_retention_periods().compute_handover_deadline(year),
+        legal_source=load_retention_periods().handover_citation.source,
         dossiers=dossiers,
-        taken=[handover for handover in handovers if handover.year == year],
-        former=[
+        handovers=[handover for handover in handovers if handover.year == year],
+        former_provinces=[
             province for province in ctx.name_lookup.provinces_by_id.values() if province.merged_into == province_id
         ],
-        title_of=partial(format_dossier_title, ctx.get_label),
-        since=get_dossier_start_date,
-        until=get_dossier_end_date,
-        lacks=partial(list_missing_papers, rulebooks=container.rulebooks),
+        format_dossier_title=partial(format_dossier_title, ctx.get_label),
+        get_start_date=get_dossier_start_date,
+        get_end_date=get_dossier_end_date,
+        list_missing_papers=partial(list_missing_papers, rulebooks=container.rulebooks),
         forms=[build_act_form(ctx, HandOver, form_options)] if may_hand_over else [],
     )
 
@@ -347,11 +349,11 @@ def _review_letterhead_changes(ctx: PageContext, province_id: str, request: Ente
 
 
 def _render_letterhead_previews(
-    ctx: PageContext, province_id: str, refusal: RedisplayedForm
+    ctx: PageContext, province_id: str, redisplayed_form: RedisplayedForm
 ) -> Mapping[DocumentKind, PdfPreview]:
-    if refusal.review is None or not refusal.review.rows:
+    if redisplayed_form.review is None or not redisplayed_form.review.rows:
         return {}
-    request = _read_letterhead_form(ctx, province_id, refusal.form)
+    request = _read_letterhead_form(ctx, province_id, redisplayed_form.form)
     pdfs = render_letterhead_samples(ctx.container.paper_sources, province_id, request, ctx.now)
     return {kind: build_inline_preview(pdf) for kind, pdf in pdfs.items()}
 

@@ -32,7 +32,7 @@ from suyton.domain.units.province_settings import OnProvinceSettings
 
 router = APIRouter(prefix="/provinces", route_class=SnapshotRoute)
 
-_ACTS = (FetchRevocations, UsePicture, DropFile)
+_AUTHORITIES_TAB_REQUESTS = (FetchRevocations, UsePicture, DropFile)
 
 
 # --- authorities and signature images ---
@@ -43,9 +43,9 @@ def list_certificate_authorities(province_id: str, ctx: SignedIn) -> Response:
     check_province_staff(ctx, province_id)
     acts = list_allowed_province_acts(ctx, province_id)
     settings = ctx.container.paper_sources.issuing_offices.get_document_settings(province_id)
-    holders = list_signers_and_seal_holder(ctx, province_id)
+    holder_names_by_id = list_signers_and_seal_holder(ctx, province_id)
 
-    holder_names_by_path = {signature_picture_path(holder_id): name for holder_id, name in holders.items()}
+    holder_names_by_path = {signature_picture_path(holder_id): name for holder_id, name in holder_names_by_id.items()}
     file_options = []
     for path, file in settings.files.items():
         if path in holder_names_by_path:
@@ -55,24 +55,24 @@ def list_certificate_authorities(province_id: str, ctx: SignedIn) -> Response:
         file_options.append((path, label))
 
     options_by_request: FormOptionsByRequest = {
-        FetchRevocations: FormOptions(defaults={"is_fetching": settings.fetches_revocations}),
+        FetchRevocations: FormOptions(defaults={"fetches_revocations": settings.fetches_revocations}),
         UsePicture: FormOptions(
-            {"holder": list(holders.items())}, file_fields=[FileField("signature_picture", is_required=True)]
+            {"holder": list(holder_names_by_id.items())}, file_fields=[FileField("signature_picture", is_required=True)]
         ),
         DropFile: FormOptions({"place": file_options}),
     }
     request_classes: list[type[OnProvinceSettings]] = [
-        request_class for request_class in _ACTS if request_class.act in acts
+        request_class for request_class in _AUTHORITIES_TAB_REQUESTS if request_class.act in acts
     ]
     return render_province_tab(
         ctx,
         province_id,
         "authorities",
         authorities=ctx.container.health.list_trusted_authorities(),
-        files=file_options,
-        is_fetching=settings.fetches_revocations,
-        sources=ctx.container.database.revocations.list_sources() if FetchRevocations.act in acts else (),
-        enters=EnterAuthority.act in acts,
+        file_options=file_options,
+        fetches_revocations=settings.fetches_revocations,
+        revocation_sources=ctx.container.database.revocations.list_sources() if FetchRevocations.act in acts else (),
+        may_add_authority=EnterAuthority.act in acts,
         forms=build_fillable_act_forms(ctx, request_classes, options_by_request),
     )
 
@@ -84,7 +84,7 @@ async def submit_ca_or_signature_image_act(province_id: str, name: str, ctx: Sig
     render_form = partial(list_certificate_authorities, province_id, ctx)
     if name != get_request_name(EnterAuthority):
         chain = f"province:{province_id}"
-        return await submit_act_form(ctx, chain, _ACTS, name, render_form, redirect_to=tab_url)
+        return await submit_act_form(ctx, chain, _AUTHORITIES_TAB_REQUESTS, name, render_form, redirect_to=tab_url)
 
     async def add_trusted_authority(form: Form) -> AnyReceipt:
         upload = form.require_uploaded_file("file")
@@ -119,7 +119,7 @@ def show_print_offsets(province_id: str, ctx: SignedIn) -> Response:
         ctx,
         province_id,
         "print",
-        printed=award_options,
+        award_options=award_options,
         award_id=award_id,
         shifts=office.shifts,
         standard=PrintShift(),

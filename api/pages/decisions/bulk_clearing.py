@@ -39,21 +39,21 @@ def show_drafts_to_clear(ctx: SignedIn) -> Response:
 
 def _render_drafts_to_clear(ctx: PageContext, results: ClearingResults) -> Response:
     container = ctx.container
-    task_ids = dict.fromkeys(task.case_id for task in ctx.user_tasks if task.act == DecisionAct.CLEAR)
+    draft_ids = dict.fromkeys(task.case_id for task in ctx.user_tasks if task.act == DecisionAct.CLEAR)
 
     drafts = []
     warnings_by_id = {}
-    for draft_id in list(task_ids)[:MAX_DRAFTS_LISTED]:
-        stored = ctx.get_visible_decision(draft_id)
-        draft = add_expected_names_and_prizes(container.paper_sources, stored, ctx.now)
-        warnings = list_decision_warnings(container.database, container.paper_sources, stored, draft, ctx.now)
+    for draft_id in list(draft_ids)[:MAX_DRAFTS_LISTED]:
+        stored_draft = ctx.get_visible_decision(draft_id)
+        draft = add_expected_names_and_prizes(container.paper_sources, stored_draft, ctx.now)
+        warnings = list_decision_warnings(container.database, container.paper_sources, stored_draft, draft, ctx.now)
         warnings_by_id[draft_id] = [ctx.say(warning.message_key, **warning.facts) for warning in warnings]
         drafts.append(draft)
 
     return ctx.render_page(
         "decision/bulk_clearing.html",
         drafts=drafts,
-        briefings=load_briefings(container.database, container.rulebooks, ctx.reader, drafts),
+        briefings_by_id=load_briefings(container.database, container.rulebooks, ctx.reader, drafts),
         warnings_by_id=warnings_by_id,
         results=results,
     )

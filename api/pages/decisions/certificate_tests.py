@@ -32,7 +32,7 @@ def can_test_signing_certificate(ctx: PageContext) -> bool:
 @router.get("")
 def show_own_signing_certificates(ctx: PasskeyConfirmed) -> Response:
     certificates = list_own_signing_certificates(ctx.container.database.certificates, ctx.actor, ctx.now)
-    return ctx.render_page("signing/certificate_test.html", own=certificates, has_key=ctx.container.has_key)
+    return ctx.render_page("signing/certificate_test.html", own_bindings=certificates, has_key=ctx.container.has_key)
 
 
 @router.get("/{fingerprint}/papers/test")

@@ -27,26 +27,26 @@ router = APIRouter(prefix="/decisions", route_class=SnapshotRoute)
 def show_merit_citation_form(decision_id: str, ctx: SignedIn) -> Response:
     decision = ctx.get_visible_decision(decision_id)
     acts = ctx.list_possible_acts(decision)
-    labels = build_recipient_labels(ctx, decision)
+    labels_by_id = build_recipient_labels(ctx, decision)
     query = ctx.get_form_or_query_value("q")
     chosen_id = ctx.get_form_or_query_value("chosen")
-    if len(labels) == 1 and not chosen_id:
-        (chosen_id,) = labels
+    if len(labels_by_id) == 1 and not chosen_id:
+        (chosen_id,) = labels_by_id
     return ctx.render_page(
         "decision/citations.html",
         decision=decision,
         may_change=DecisionAct.WORD_MERIT in acts and decision.kind.takes_from_lists,
-        labels=labels,
-        q=query,
-        found=[
+        labels_by_id=labels_by_id,
+        search_text=query,
+        matching_recipients=[
             recipient
             for recipient in decision.current_recipients
-            if matches_search_query(labels[recipient.nomination_id], query)
+            if matches_search_query(labels_by_id[recipient.nomination_id], query)
         ],
-        chosen=next(
+        chosen_recipient=next(
             (recipient for recipient in decision.current_recipients if recipient.nomination_id == chosen_id), None
         ),
-        alike=len(_list_with_same_citation(decision, chosen_id)),
+        same_citation_count=len(_list_with_same_citation(decision, chosen_id)),
         lapse_warning=_warn_of_lapsing_clearances(ctx, decision),
     )
 
@@ -80,8 +80,10 @@ def _parse_merit_citation_change(ctx: PageContext, form: Form, decision_id: str)
 
 
 def _list_with_same_citation(decision: Decision, nomination_id: str) -> tuple[str, ...]:
-    merits = {recipient.nomination_id: recipient.merit for recipient in decision.current_recipients}
-    return tuple(other_id for other_id, merit in merits.items() if merit == merits.get(nomination_id))
+    citations_by_id = {recipient.nomination_id: recipient.merit for recipient in decision.current_recipients}
+    return tuple(
+        other_id for other_id, citation in citations_by_id.items() if citation == citations_by_id.get(nomination_id)
+    )
 
 
 def _build_old_and_new_citation_rows(ctx: PageContext, decision_id: str, request: WordMerit) -> list[tuple[str, str]]:
@@ -89,7 +91,7 @@ def _build_old_and_new_citation_rows(ctx: PageContext, decision_id: str, request
     decision = ctx.get_visible_decision(decision_id)
     request.require_permission(decision, ctx.now)
     request.check_citation(decision)
-    labels = build_recipient_labels(ctx, decision)
+    labels_by_id = build_recipient_labels(ctx, decision)
     nomination_ids = request.nomination_ids
     old_citation = next(
         recipient.merit for recipient in decision.current_recipients if recipient.nomination_id in nomination_ids
@@ -97,7 +99,7 @@ def _build_old_and_new_citation_rows(ctx: PageContext, decision_id: str, request
     rows = [
         (
             ctx.say("page.citation.names", count=len(nomination_ids)),
-            "; ".join(labels[nomination_id] for nomination_id in nomination_ids),
+            "; ".join(labels_by_id[nomination_id] for nomination_id in nomination_ids),
         ),
         (ctx.say("page.citation.old"), old_citation),
         (ctx.say("page.citation.new"), request.citation),

@@ -55,8 +55,8 @@ def build_signing_options(ctx: PageContext, decision: Decision) -> SigningOption
         return SigningOptions(methods, has_key=False, has_certificate=False, print_url="")
 
     has_key = ctx.container.has_key(decision.signer_id)
-    url = build_printable_draft_url(decision)
-    return SigningOptions(methods, has_key, methods.signer_has_certificate, url if methods.on_paper else "")
+    print_url = build_printable_draft_url(decision)
+    return SigningOptions(methods, has_key, methods.signer_has_certificate, print_url if methods.on_paper else "")
 
 
 def build_printable_draft_url(decision: Decision) -> str:

@@ -5,7 +5,8 @@ from collections.abc import Callable, Mapping
 from fastapi import APIRouter
 from starlette.responses import Response
 
-from api.pages.admin.provinces import render_new_province_form, render_setup_checklist
+from api.pages.admin.provinces import render_new_province_form
+from api.pages.admin.setup_checklist import render_setup_checklist
 from api.pages.base.context import PageContext
 from api.pages.base.dependencies import SignedIn
 from api.pages.home.auditors import render_auditor_home

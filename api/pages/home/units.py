@@ -92,7 +92,7 @@ def _list_cases_of_units(ctx: PageContext, filters: NominationFilter, limit: int
 
 def _group_todos_to_show(ctx: PageContext, blocs: LedBlocs, missed_chains: set[str]) -> dict[object, tuple[Todo, ...]]:
     """Group the user's tasks by piece of work."""
-    next_step_keys = {(step.subject or round_.chain, step.act) for round_, step in blocs.next_steps if step}
+    next_step_keys = {(step.chain or round_.chain, step.act) for round_, step in blocs.next_steps if step}
     todos = []
     for todo in list_user_todos(ctx):
         if (todo.task.subject, todo.task.act) in next_step_keys:

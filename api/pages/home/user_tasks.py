@@ -16,6 +16,7 @@ from suyton.domain.sitting.state import Sitting
 from suyton.domain.text.sort_keys import vietnamese_sort_key
 
 FIRST_MONTH_OF_SCORING = 11
+"""From November on, a bloc that has not begun its year is led to its scores, and no longer to a plan."""
 
 
 def list_user_todos(ctx: PageContext) -> tuple[Todo, ...]:

@@ -34,18 +34,28 @@ from suyton.domain.rules.award_rules import TieRule
 @dataclass(frozen=True)
 class BallotPreview:
     ballot: Ballot
-    needed: Tally
-    silent: tuple[str, ...]
+    empty_tally: Tally
+    """The tally before any vote, which has the quorum and the votes that each candidate needs."""
+    unstaffed_unit_names: tuple[str, ...]
     """Units that have no officer to cast their vote."""
-    on_ties: tuple[ExplanationLine, ...]
+    tie_rule_lines: tuple[ExplanationLine, ...]
     """How a tie for the last place is resolved, for each award that can have one."""
-    level: tuple[Sequence[Candidate], ...]
+    groups_with_equal_scores: tuple[Sequence[Candidate], ...]
     """The groups of candidates whose scores would not settle such a tie."""
 
     @property
     def max_winners(self) -> int:
-        counts_and_quotas = ((len(part.candidates), part.rule.quota) for part in self.paper_sections)
+        counts_and_quotas = ((len(section.candidates), section.rule.quota) for section in self.paper_sections)
         return sum(count if quota is None else min(count, quota) for count, quota in counts_and_quotas)
+
+    @property
+    def votes_needed(self) -> list[tuple[int, int]]:
+        """The votes that a candidate needs and the number of its voters; each different pair once."""
+        pairs = (
+            (self.empty_tally.line(candidate.nomination_id).needed, self.ballot.base(candidate))
+            for candidate in self.ballot.slate
+        )
+        return list(dict.fromkeys(pairs))
 
     @property
     def paper_sections(self) -> tuple[BallotPaperSection, ...]:
@@ -82,10 +92,10 @@ def build_ballot_preview(
 
     return BallotPreview(
         ballot=ballot,
-        needed=empty_tally,
-        silent=unstaffed_names,
-        on_ties=tuple(explain_vote_rules(section.rule)[-1] for section in contested_sections),
-        level=tuple(tied_groups),
+        empty_tally=empty_tally,
+        unstaffed_unit_names=unstaffed_names,
+        tie_rule_lines=tuple(explain_vote_rules(section.rule)[-1] for section in contested_sections),
+        groups_with_equal_scores=tuple(tied_groups),
     )
 
 

@@ -32,17 +32,17 @@ from suyton.domain.rules.rulebook import AwardRule, CandidateRule, Rulebook
 class SlateRow:
     """A unit with one of its nominations, or with none."""
 
-    unit: ScoreLine
-    place: int
+    unit_score: ScoreLine
+    rank: int
     """The rank by adopted scores, or else by the scores so far; 0 if unranked."""
     nomination: Nomination | None = None
-    hindrance: SlateExclusion | None = None
-    awaited: Candidate | None = None
+    exclusion: SlateExclusion | None = None
+    awaited_candidate: Candidate | None = None
     """The row of the bloc's minutes, if the bloc has voted on the unit before its nomination."""
 
     @property
     def award_id(self) -> str:
-        entry = self.nomination or self.awaited
+        entry = self.nomination or self.awaited_candidate
         return entry.award_id if entry else ""
 
 
@@ -50,10 +50,11 @@ class SlateRow:
 class SlateSection:
     """The candidates for one award; if ``award`` is None, the rows that are not on the ballot paper."""
 
-    lines: tuple[SlateRow, ...]
+    rows: tuple[SlateRow, ...]
     award: AwardRule | None = None
     winner_quota: int | None = None
     leading_places: int = 1
+    """How many of the top ranks count as leading the bloc."""
     trailing_unit_ids: Collection[str] = ()
     """While the bloc scores: the units whose scores so far would keep them off the ballot for this award."""
 
@@ -73,11 +74,11 @@ def group_candidates_by_award(
 
     def is_on_ballot_paper(row: SlateRow) -> bool:
         if row.nomination is None:
-            return row.awaited is not None  # The bloc voted on the unit before its nomination arrived.
+            return row.awaited_candidate is not None  # The bloc voted on the unit before its nomination arrived.
         if round_.stage is RoundStage.SCORING:  # who leads is not known yet
-            return row.hindrance is not SlateExclusion.NOT_BEFORE_BLOC
+            return row.exclusion is not SlateExclusion.NOT_BEFORE_BLOC
         if round_.stage is RoundStage.ADOPTED:
-            return row.hindrance is None
+            return row.exclusion is None
         return row.nomination.id in slate_ids or row.nomination.stage is NominationStage.AWAITING_FRESH_BALLOT
 
     rows_by_award_id = group_by(filter(is_on_ballot_paper, rows), lambda row: row.award_id)
@@ -100,9 +101,10 @@ def _list_trailing_units(round_: BlocRound, award: AwardRule, leading_places: in
     if round_.stage is not RoundStage.SCORING or award.candidates is not CandidateRule.TOP_SCORER:
         return []
     return [
-        line.unit_id
-        for line in round_.scores
-        if score_table.compute_unit_ranks(list_rivals(round_, line.unit_id)).get(line.unit_id, 0) > leading_places
+        unit_score.unit_id
+        for unit_score in round_.scores
+        if score_table.compute_unit_ranks(list_rivals(round_, unit_score.unit_id)).get(unit_score.unit_id, 0)
+        > leading_places
     ]
 
 
@@ -113,17 +115,21 @@ def _build_ranked_rows(
     ranks_by_unit = score_table.compute_unit_ranks(round_.scores)
 
     def build_candidate_row(unit_id: str, nomination: Nomination | None = None) -> SlateRow:
-        obstacle = find_ballot_exclusion_reason(round_, nomination, rulebook) if nomination and rulebook else None
-        return SlateRow(round_.line(unit_id), ranks_by_unit.get(unit_id, 0), nomination, obstacle)
+        exclusion = find_ballot_exclusion_reason(round_, nomination, rulebook) if nomination and rulebook else None
+        return SlateRow(round_.line(unit_id), ranks_by_unit.get(unit_id, 0), nomination, exclusion)
 
     nomination_ids = {case.id for case in nominations}
     listed_unit_ids = {case.unit_id for case in nominations}
     rows = []
     for candidate in list_awaited_candidates(round_):
         if candidate.nomination_id not in nomination_ids:
-            rows.append(replace(build_candidate_row(candidate.unit_id), awaited=candidate))
+            rows.append(replace(build_candidate_row(candidate.unit_id), awaited_candidate=candidate))
             listed_unit_ids.add(candidate.unit_id)
 
     rows += [build_candidate_row(case.unit_id, case) for case in nominations if round_.find_line(case.unit_id)]
-    rows += [build_candidate_row(line.unit_id) for line in round_.scores if line.unit_id not in listed_unit_ids]
-    return sorted(rows, key=lambda row: row.place or len(ranks_by_unit) + 1)
+    rows += [
+        build_candidate_row(unit_score.unit_id)
+        for unit_score in round_.scores
+        if unit_score.unit_id not in listed_unit_ids
+    ]
+    return sorted(rows, key=lambda row: row.rank or len(ranks_by_unit) + 1)

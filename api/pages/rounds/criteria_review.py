@@ -26,8 +26,8 @@ def show_criteria_review(round_id: str, ctx: SignedIn) -> Response:
     return ctx.render_page(
         "round/criteria.html",
         round=round_,
-        weighed=list(analyse_score_criteria(round_, ctx.queries_as_of_day.get_score_sheets_by_hash(round_))),
-        following=_find_editable_next_round(ctx, round_),
+        criterion_reviews=list(analyse_score_criteria(round_, ctx.queries_as_of_day.get_score_sheets_by_hash(round_))),
+        next_round=_find_editable_next_round(ctx, round_),
     )
 
 

@@ -29,13 +29,15 @@ FRESH_BALLOT_ACT = NominationAct.PLACE_ON_FRESH_BALLOT
 
 @dataclass(frozen=True)
 class RoundLink:
-    address: str
-    words: str
+    url: str
+    label: str
     is_awaited: bool = False
+    """Whether the round waits for the user to take this step."""
     act: str = ""
     until: datetime | None = None
-    subject: str = ""
-    """The case that has the task, if the link stands for one."""
+    """The deadline, if the link stands for a task that has one."""
+    chain: str = ""
+    """The chain of the case that has the task, if the link stands for one."""
 
 
 def find_next_step(ctx: PageContext, round_: BlocRound) -> RoundLink | None:
@@ -56,12 +58,12 @@ def find_next_step(ctx: PageContext, round_: BlocRound) -> RoundLink | None:
     if task is None:
         return None
     return RoundLink(
-        address=build_task_url(task),
-        words=ctx.get_task_label(task.act),
+        url=build_task_url(task),
+        label=ctx.get_task_label(task.act),
         is_awaited=True,
         act=task.act,
         until=task.until,
-        subject=task.subject,
+        chain=task.subject,
     )
 
 
@@ -71,8 +73,8 @@ def list_overdue_bloc_tasks(ctx: PageContext, tasks: Iterable[Task]) -> list[Tas
 
 
 def _build_table_link(ctx: PageContext, round_: BlocRound, *, is_awaited: bool) -> RoundLink:
-    words = ctx.say("page.round.edit_table" if round_.table else "page.round.create_table")
-    return RoundLink(f"/rounds/{round_.id}/score-table", words, is_awaited, RoundAct.ADOPT_SCORE_TABLE)
+    label = ctx.say("page.round.edit_table" if round_.table else "page.round.create_table")
+    return RoundLink(f"/rounds/{round_.id}/score-table", label, is_awaited, RoundAct.ADOPT_SCORE_TABLE)
 
 
 def _list_scoring_links(ctx: PageContext, round_: BlocRound) -> Iterator[RoundLink]:
@@ -80,13 +82,13 @@ def _list_scoring_links(ctx: PageContext, round_: BlocRound) -> Iterator[RoundLi
     url = f"/rounds/{round_.id}"
     own_unit_ids = list_own_member_units(ctx, round_)
 
-    def link(act: RoundAct, path: str, is_awaited: bool, words: str = "") -> RoundLink:
-        return RoundLink(url + path, words or ctx.get_label("act", act), is_awaited, act)
+    def link(act: RoundAct, path: str, is_awaited: bool, label: str = "") -> RoundLink:
+        return RoundLink(url + path, label or ctx.get_label("act", act), is_awaited, act)
 
-    def link_unit(act: RoundAct, line: ScoreLine, is_awaited: bool, words: str = "") -> RoundLink:
+    def link_unit(act: RoundAct, unit_score: ScoreLine, is_awaited: bool, label: str = "") -> RoundLink:
         if round_.table is None:
             return link(act, f"#{act}", is_awaited)
-        return link(act, f"/sheets/{line.unit_id}", is_awaited, words)
+        return link(act, f"/sheets/{unit_score.unit_id}", is_awaited, label)
 
     may_adopt = RoundAct.ADOPT_SCORES in list_allowed_round_acts(ctx, round_)
     is_complete = not count_scores_awaited(round_, ctx.now)
@@ -96,18 +98,18 @@ def _list_scoring_links(ctx: PageContext, round_: BlocRound) -> Iterator[RoundLi
         yield _build_table_link(ctx, round_, is_awaited=is_scoring_method_open(round_))
         yield link(RoundAct.ASSIGN_CHECKS, "/checks", round_.table is not None and are_checks_unassigned(round_))
 
-    for line in map(round_.line, own_unit_ids):
-        is_missing = line.self_score is None
+    for unit_score in map(round_.line, own_unit_ids):
+        is_missing = unit_score.self_score is None
         yield link_unit(
-            RoundAct.SUBMIT_SELF_SCORE, line, is_missing, "" if is_missing else ctx.say("page.round.rescore")
+            RoundAct.SUBMIT_SELF_SCORE, unit_score, is_missing, "" if is_missing else ctx.say("page.round.rescore")
         )
-    for line in list_checks_due_from(round_, own_unit_ids):
-        label = ctx.say("page.round.check", unit=line.unit_name)
-        yield link_unit(RoundAct.CROSS_CHECK_SCORE, line, is_awaited=True, words=label)
+    for unit_score in list_checks_due_from(round_, own_unit_ids):
+        link_label = ctx.say("page.round.check", unit=unit_score.unit_name)
+        yield link_unit(RoundAct.CROSS_CHECK_SCORE, unit_score, is_awaited=True, label=link_label)
 
     if may_adopt and not is_complete:
-        label = ctx.say("page.scores.enter_missing")
-        yield link(RoundAct.ADOPT_SCORES, "/scores?missing=1", is_awaited=False, words=label)
+        link_label = ctx.say("page.scores.enter_missing")
+        yield link(RoundAct.ADOPT_SCORES, "/scores?missing=1", is_awaited=False, label=link_label)
 
 
 def list_next_action_links(ctx: PageContext, round_: BlocRound, acts: set[str]) -> Iterator[RoundLink]:
@@ -117,7 +119,7 @@ def list_next_action_links(ctx: PageContext, round_: BlocRound, acts: set[str]) 
         yield RoundLink(f"/ballots/{round_.ballot_id}", ctx.say("page.round.to_ballot"), is_awaited=True)
     if round_.stage is RoundStage.SCORING:
         # A link with a fragment leads to a form of this page.
-        yield from (link for link in _list_scoring_links(ctx, round_) if "#" not in link.address)
+        yield from (link for link in _list_scoring_links(ctx, round_) if "#" not in link.url)
     elif RoundAct.ADOPT_SCORE_TABLE in acts:
         yield _build_table_link(ctx, round_, is_awaited=False)
     if has_award_left_to_propose(ctx, round_):

@@ -35,7 +35,7 @@ def describe_missing_scores(ctx: PageContext, round_: BlocRound) -> str:
 
 
 def describe_unchecked_scores(ctx: PageContext, round_: BlocRound) -> str:
-    names = [line.unit_name for line in list_unchecked_scores(round_)]
+    names = [unit_score.unit_name for unit_score in list_unchecked_scores(round_)]
     return ctx.say("page.round.checks_missing", count=len(names), units="; ".join(names)) if names else ""
 
 
@@ -57,11 +57,11 @@ def build_round_progress_steps(
     last_day_by_tag = {
         sealed_entry.entry.tag: ctx.build_deadline_view(sealed_entry.entry.at).day for sealed_entry in entries
     }
-    lines = round_.competitors
-    unit_count = len(lines)
-    self_scored_count = sum(line.self_score is not None for line in lines)
-    checked_count = sum(line.cross_score is not None for line in lines)
-    registered_count = sum(line.registration is not None for line in lines)
+    unit_scores = round_.competitors
+    unit_count = len(unit_scores)
+    self_scored_count = sum(unit_score.self_score is not None for unit_score in unit_scores)
+    checked_count = sum(unit_score.cross_score is not None for unit_score in unit_scores)
+    registered_count = sum(unit_score.registration is not None for unit_score in unit_scores)
 
     deadline_text = ctx.format_deadline(round_.scores_due_at)
     adoption_day = last_day_by_tag.get("bloc:score:adopted", "")
@@ -79,7 +79,7 @@ def build_round_progress_steps(
             else ctx.say("page.round.way.ended_at", count=count, of=unit_count)
         )
 
-    texts = (
+    step_texts = (
         (
             "launch",
             last_day_by_tag.get("bloc:year:launched") or last_day_by_tag.get("bloc:round:opened", ""),
@@ -99,7 +99,9 @@ def build_round_progress_steps(
         ("ballot", last_day_by_tag.get("bloc:ballot:counted", ""), _format_ballot_status(ctx, round_)),
         ("report", last_day_by_tag.get("bloc:round:reported", ""), ctx.say("page.round.way.to_report")),
     )
-    steps = ((ctx.get_label("round_step", name), done_text, awaited_text) for name, done_text, awaited_text in texts)
+    steps = (
+        (ctx.get_label("round_step", name), done_text, awaited_text) for name, done_text, awaited_text in step_texts
+    )
     return list(build_progress_steps(steps, current_step, is_late=is_late))
 
 

@@ -22,18 +22,18 @@ class AwardTarget:
 class UnitTargets:
     unit_id: str
     registration: Registration | None
-    every: tuple[AwardTarget, ...]
+    targets: tuple[AwardTarget, ...]
 
 
 def list_unit_award_targets(
-    registrations: Mapping[str, Registration | None], cases: Iterable[CaseIndexRow]
+    registrations_by_unit_id: Mapping[str, Registration | None], cases: Iterable[CaseIndexRow]
 ) -> list[UnitTargets]:
-    """List each unit's registered and nominated awards, the units in `registrations` first."""
-    cases_by_unit_id: dict[str, list[CaseIndexRow]] = {unit_id: [] for unit_id in registrations}
+    """List each unit's registered and nominated awards, the units in `registrations_by_unit_id` first."""
+    cases_by_unit_id: dict[str, list[CaseIndexRow]] = {unit_id: [] for unit_id in registrations_by_unit_id}
     for case in cases:
         cases_by_unit_id.setdefault(case.unit_id, []).append(case)
     return [
-        _build_unit_award_targets(unit_id, registrations.get(unit_id), unit_cases)
+        _build_unit_award_targets(unit_id, registrations_by_unit_id.get(unit_id), unit_cases)
         for unit_id, unit_cases in cases_by_unit_id.items()
     ]
 
@@ -53,11 +53,14 @@ def _build_unit_award_targets(
 
 
 def build_registration_form_options(
-    ctx: PageContext, units: Sequence[str], awards: Iterable[str], registrations: Mapping[str, Registration | None]
+    ctx: PageContext,
+    unit_ids: Sequence[str],
+    award_ids: Iterable[str],
+    registrations_by_unit_id: Mapping[str, Registration | None],
 ) -> FormOptions:
     """Build the form's options, prefilled with the earlier registration if there is only one unit."""
-    options = ctx.build_select_options("award_short", awards)
-    offer = build_unit_choice(ctx.name_lookup.list_unit_options(units), "unit_id", award_ids=options)
-    registration = registrations.get(units[0]) if len(units) == 1 else None
-    so_far = {"award_ids": registration.award_ids, "targets": registration.targets} if registration else {}
-    return replace(offer, defaults={**offer.defaults, **so_far})
+    award_options = ctx.build_select_options("award_short", award_ids)
+    form_options = build_unit_choice(ctx.name_lookup.list_unit_options(unit_ids), "unit_id", award_ids=award_options)
+    registration = registrations_by_unit_id.get(unit_ids[0]) if len(unit_ids) == 1 else None
+    earlier_values = {"award_ids": registration.award_ids, "targets": registration.targets} if registration else {}
+    return replace(form_options, defaults={**form_options.defaults, **earlier_values})

@@ -36,8 +36,12 @@ def require_reason_to_skip_open_dossiers(ctx: PageContext, round_id: str, reques
         return
     round_ = ctx.get_visible_round(round_id)
     rulebook = find_rulebook(ctx.container.rulebooks, round_)
-    vote = replace(request, nominations=list_round_nominations(ctx, round_))
-    if rulebook and round_.stage is RoundStage.ADOPTED and vote.list_skipped_dossiers(round_, rulebook, ctx.now):
+    vote_request = replace(request, nominations=list_round_nominations(ctx, round_))
+    if (
+        rulebook
+        and round_.stage is RoundStage.ADOPTED
+        and vote_request.list_skipped_dossiers(round_, rulebook, ctx.now)
+    ):
         raise FormError("missing", "reason")
 
 

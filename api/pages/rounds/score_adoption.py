@@ -1,6 +1,6 @@
 """The page of a round's scores, and the form in its grid that adopts or corrects them.
 
-A cell's field is empty until somebody types into it, and shows the standing points as its placeholder. So the form and
+A cell's field is empty until somebody types into it, and shows the recorded points as its placeholder. So the form and
 its draft hold only what was typed, and cannot bring back points that a unit or a cross-check has replaced since.
 An adoption's form stays a draft once it is sent, so that the grid opens with it again if the adoption is undone.
 """
@@ -23,7 +23,7 @@ from api.pages.base.receipts import AnyReceipt
 from api.pages.rounds import rounds
 from api.pages.rounds.progress import describe_missing_scores, describe_unchecked_scores
 from api.pages.rounds.roles import find_case_rulebook
-from api.pages.rounds.score_grid import POINTS, REASON, ScoreCell, ScoreGrid, build_score_grid
+from api.pages.rounds.score_grid import POINTS_PREFIX, REASON_PREFIX, ScoreCell, ScoreGrid, build_score_grid
 from api.pages.rounds.top_rank_awards import list_top_rank_awards
 from api.web.routing import SnapshotRoute
 from suyton.adapters.persistence.accounts.form_drafts import FormDraft
@@ -39,52 +39,52 @@ from suyton.domain.text.points_parsing import parse_points
 
 router = APIRouter(prefix="/rounds/{round_id}", route_class=SnapshotRoute)
 
-SHOWN = "shown:"
+SHOWN_HASH_PREFIX = "shown:"
 """The prefix of the hidden field with a hash of the points that the page showed for a unit."""
 PROJECTOR_REFRESH_SECONDS = 15
 
 
 @dataclass(frozen=True)
 class UnitColumn:
-    """One unit in the form: its standing points by criterion, and what was typed over them."""
+    """One unit in the form: its recorded points by criterion code, and those that the user typed over them."""
 
-    unit: ScoreLine
-    standing: Mapping[str, Decimal]
-    typed: Mapping[str, Decimal]
+    unit_score: ScoreLine
+    recorded_points: Mapping[str, Decimal]
+    typed_points: Mapping[str, Decimal]
     reason: str
-    points: tuple[Decimal, ...]
+    final_points: tuple[Decimal, ...]
     """The points that would be adopted, in table order."""
     total: Decimal | None
     """None if the unit has no points, or if a typed cell is invalid."""
     is_raised: bool
     """Whether it would be adopted above a cross-check that the unit has voided by raising its self-score."""
-    faults: tuple[FormError, ...]
+    errors: tuple[FormError, ...]
     earlier_reasons: Mapping[str, str]
     """The reasons of the adopted points, by criterion. A correction adds its own to them."""
 
     @property
     def shown_hash(self) -> str:
-        return hash_canonical_json({code: str(points) for code, points in self.standing.items()})[:12]
+        return hash_canonical_json({code: str(points) for code, points in self.recorded_points.items()})[:12]
 
     @property
     def needs_reason(self) -> bool:
-        return self.is_raised or not self.typed.items() <= self.standing.items()
+        return self.is_raised or not self.typed_points.items() <= self.recorded_points.items()
 
     @property
     def final_sheet(self) -> FinalSheet:
-        change_reason = "" if self.unit.latest_score is None else self.reason
+        change_reason = "" if self.unit_score.latest_score is None else self.reason
         lines = (
             SheetLine(code, points, add_reason(self.earlier_reasons.get(code, ""), change_reason))
-            for code, points in self.typed.items()
+            for code, points in self.typed_points.items()
         )
-        return FinalSheet(self.unit.unit_id, tuple(lines), self.reason)
+        return FinalSheet(self.unit_score.unit_id, tuple(lines), self.reason)
 
 
-def _read_column(form: Form, grid: ScoreGrid, unit: ScoreLine, corrects: bool) -> UnitColumn:
+def _read_column(form: Form, grid: ScoreGrid, unit_score: ScoreLine, is_correction: bool) -> UnitColumn:
     """Read one unit's column of the adoption form, in which typed points replace the recorded ones."""
-    cells = grid.list_unit_cells(unit)
-    reason = form.get_text(REASON + unit.unit_id)
-    recorded_points = _map_recorded_points(cells, corrects)
+    cells = grid.list_unit_cells(unit_score)
+    reason = form.get_text(REASON_PREFIX + unit_score.unit_id)
+    recorded_points = _map_recorded_points(cells, is_correction)
     typed_points, filled_codes = _read_typed_points(form, cells)
     points_by_code = recorded_points | typed_points
 
@@ -92,9 +92,9 @@ def _read_column(form: Form, grid: ScoreGrid, unit: ScoreLine, corrects: bool) -
     if points_by_code or filled_codes:
         lines = [SheetLine(code, points) for code, points in points_by_code.items()]
         invalid_codes |= {error.facts["criterion"] for error in score_table.find_sheet_errors(grid.table, lines)}
-    faults = [_build_cell_error(grid, cell, typed_points) for cell in cells if cell.criterion.code in invalid_codes]
-    if reason and not filled_codes and (corrects or not recorded_points):
-        faults.append(FormError("reason_without_points", REASON + unit.unit_id))
+    errors = [_build_cell_error(grid, cell, typed_points) for cell in cells if cell.criterion.code in invalid_codes]
+    if reason and not filled_codes and (is_correction or not recorded_points):
+        errors.append(FormError("reason_without_points", REASON_PREFIX + unit_score.unit_id))
 
     points = tuple(points_by_code.get(criterion.code, ZERO) for criterion in grid.table.criteria)
     total = None
@@ -102,25 +102,25 @@ def _read_column(form: Form, grid: ScoreGrid, unit: ScoreLine, corrects: bool) -
         total = score_table.compute_total_score(grid.table, points)
 
     return UnitColumn(
-        unit=unit,
-        standing=recorded_points,
-        typed=typed_points,
+        unit_score=unit_score,
+        recorded_points=recorded_points,
+        typed_points=typed_points,
         reason=reason,
-        points=points,
+        final_points=points,
         total=total,
-        is_raised=not corrects and unit.is_raised_since_check and unit.is_above_check(total),
-        faults=tuple(faults),
-        earlier_reasons={cell.criterion.code: cell.final.reason for cell in cells if cell.final},
+        is_raised=not is_correction and unit_score.is_raised_since_check and unit_score.is_above_check(total),
+        errors=tuple(errors),
+        earlier_reasons={cell.criterion.code: cell.final_entry.reason for cell in cells if cell.final_entry},
     )
 
 
-def _map_recorded_points(cells: Sequence[ScoreCell], corrects: bool) -> dict[str, Decimal]:
+def _map_recorded_points(cells: Sequence[ScoreCell], is_correction: bool) -> dict[str, Decimal]:
     """Map criterion codes to the adopted points for a correction, else to those of the cross-check or self-score."""
     points_by_code = {}
     for cell in cells:
-        line = cell.final if corrects else (cell.cross or cell.own)
-        if line:
-            points_by_code[cell.criterion.code] = line.points
+        entry = cell.final_entry if is_correction else (cell.cross_entry or cell.self_entry)
+        if entry:
+            points_by_code[cell.criterion.code] = entry.points
     return points_by_code
 
 
@@ -129,7 +129,7 @@ def _read_typed_points(form: Form, cells: Sequence[ScoreCell]) -> tuple[dict[str
     points_by_code = {}
     filled_codes = set()
     for cell in cells:
-        text = form.get_text(POINTS + cell.form_key)
+        text = form.get_text(POINTS_PREFIX + cell.form_key)
         if not text:
             continue
         filled_codes.add(cell.criterion.code)
@@ -139,37 +139,45 @@ def _read_typed_points(form: Form, cells: Sequence[ScoreCell]) -> tuple[dict[str
     return points_by_code, filled_codes
 
 
-def _build_cell_error(grid: ScoreGrid, cell: ScoreCell, typed: Mapping[str, Decimal]) -> FormError:
+def _build_cell_error(grid: ScoreGrid, cell: ScoreCell, typed_points: Mapping[str, Decimal]) -> FormError:
     maximum = cell.criterion.maximum
-    points = typed.get(cell.criterion.code)
+    points = typed_points.get(cell.criterion.code)
     if points is not None and 0 <= points <= maximum:
-        return FormError("cell_decimals", POINTS + cell.form_key, decimals=str(grid.table.decimals))
-    return FormError("cell_range", POINTS + cell.form_key, maximum=str(maximum))
+        return FormError("cell_decimals", POINTS_PREFIX + cell.form_key, decimals=str(grid.table.decimals))
+    return FormError("cell_range", POINTS_PREFIX + cell.form_key, maximum=str(maximum))
 
 
-def _read_columns(form: Form, round_: BlocRound, grid: ScoreGrid, corrects: bool) -> dict[str, UnitColumn]:
-    return {unit.unit_id: _read_column(form, grid, unit, corrects) for unit in round_.competitors}
+def _read_columns(form: Form, round_: BlocRound, grid: ScoreGrid, is_correction: bool) -> dict[str, UnitColumn]:
+    return {
+        unit_score.unit_id: _read_column(form, grid, unit_score, is_correction) for unit_score in round_.competitors
+    }
 
 
-def _rank_columns(ctx: PageContext, round_: BlocRound, columns: Mapping[str, UnitColumn]) -> Mapping[str, int]:
-    lines = [
-        replace(column.unit, final_score=column.total, final_sheet=KeptSheet("", column.points), place=0)
-        for column in columns.values()
+def _rank_columns(
+    ctx: PageContext, round_: BlocRound, columns_by_unit_id: Mapping[str, UnitColumn]
+) -> Mapping[str, int]:
+    unit_scores = [
+        replace(column.unit_score, final_score=column.total, final_sheet=KeptSheet("", column.final_points), place=0)
+        for column in columns_by_unit_id.values()
     ]
     if round_.table and (rulebook := find_case_rulebook(ctx, round_)):
-        return rank_units_with_tie_break(lines, round_.table, rulebook)
-    return score_table.compute_unit_ranks(score_table.sort_by_adopted_score(lines))
+        return rank_units_with_tie_break(unit_scores, round_.table, rulebook)
+    return score_table.compute_unit_ranks(score_table.sort_by_adopted_score(unit_scores))
 
 
-def _format_totals_and_ranks(ctx: PageContext, round_: BlocRound, columns: Mapping[str, UnitColumn]) -> dict[str, str]:
+def _format_totals_and_ranks(
+    ctx: PageContext, round_: BlocRound, columns_by_unit_id: Mapping[str, UnitColumn]
+) -> dict[str, str]:
     """Format each unit's total and rank as they would be adopted, by the name of their ``output`` element."""
-    ranks = _rank_columns(ctx, round_, columns)
-    totals = {f"total:{unit_id}": ctx.format_number(column.total) or "–" for unit_id, column in columns.items()}
-    return totals | {f"rank:{unit_id}": str(ranks.get(unit_id, "–")) for unit_id in columns}
+    ranks = _rank_columns(ctx, round_, columns_by_unit_id)
+    totals = {
+        f"total:{unit_id}": ctx.format_number(column.total) or "–" for unit_id, column in columns_by_unit_id.items()
+    }
+    return totals | {f"rank:{unit_id}": str(ranks.get(unit_id, "–")) for unit_id in columns_by_unit_id}
 
 
-def _build_form_url(round_id: str, corrects: bool) -> str:
-    return f"/rounds/{round_id}/scores" + ("?correct=1" if corrects else "")
+def _build_form_url(round_id: str, is_correction: bool) -> str:
+    return f"/rounds/{round_id}/scores" + ("?correct=1" if is_correction else "")
 
 
 def _may_edit_scores(ctx: PageContext, round_: BlocRound) -> bool:
@@ -182,27 +190,30 @@ def name_score_draft(ctx: PageContext, draft: FormDraft) -> str:
     round_ = ctx.container.case_queries.find_rounds_by_id([round_id]).get(round_id)
     if round_ is None:
         return ""
-    corrects = round_.stage is not RoundStage.SCORING
-    if draft.place != _build_form_url(round_id, corrects) or not _may_edit_scores(ctx, round_):
+    is_correction = round_.stage is not RoundStage.SCORING
+    if draft.place != _build_form_url(round_id, is_correction) or not _may_edit_scores(ctx, round_):
         return ""
-    return ctx.say("page.scores.correct") if corrects else ctx.get_label("act", draft.act)
+    return ctx.say("page.scores.correct") if is_correction else ctx.get_label("act", draft.act)
 
 
-def _render_wall(ctx: PageContext, round_: BlocRound, grid: ScoreGrid) -> Response:
+def _render_projector_view(ctx: PageContext, round_: BlocRound, grid: ScoreGrid) -> Response:
     """Render the projector view, with what the user has typed for the adoption so far."""
-    ctx.form_draft_path = _build_form_url(round_.id, corrects=False)
+    ctx.form_draft_path = _build_form_url(round_.id, is_correction=False)
     draft = ctx.restore_form_draft() if round_.stage is RoundStage.SCORING else None
     if draft:
-        columns = _read_columns(draft.form, round_, grid, corrects=False)
+        columns_by_unit_id = _read_columns(draft.form, round_, grid, is_correction=False)
 
         def show_typed(cell: ScoreCell) -> ScoreCell:
-            points = columns[cell.unit.unit_id].typed.get(cell.criterion.code)
-            return cell if points is None else replace(cell, final=SheetLine(cell.criterion.code, points))
+            points = columns_by_unit_id[cell.unit_score.unit_id].typed_points.get(cell.criterion.code)
+            return cell if points is None else replace(cell, final_entry=SheetLine(cell.criterion.code, points))
 
         grid = ScoreGrid(
             grid.table,
-            tuple(replace(unit, final_score=columns[unit.unit_id].total) for unit in grid.units),
-            _rank_columns(ctx, round_, columns),
+            tuple(
+                replace(unit_score, final_score=columns_by_unit_id[unit_score.unit_id].total)
+                for unit_score in grid.unit_scores
+            ),
+            _rank_columns(ctx, round_, columns_by_unit_id),
             tuple(replace(row, cells=tuple(map(show_typed, row.cells))) for row in grid.rows),
         )
     return ctx.render_page(
@@ -216,9 +227,9 @@ def show_score_grid(round_id: str, ctx: SignedInAsOfDay, wall: str = "") -> Resp
     round_ = ctx.get_visible_round(round_id)
     grid = build_score_grid(ctx, round_)
     if wall:
-        return _render_wall(ctx, round_, grid)
+        return _render_projector_view(ctx, round_, grid)
 
-    header_variables = rounds.build_round_header_variables(ctx, round_)
+    header_context = rounds.build_round_header_context(ctx, round_)
     is_correction = round_.stage is not RoundStage.SCORING
     is_adopter = _may_edit_scores(ctx, round_)
     awaited_count = 0 if is_correction else count_scores_awaited(round_, ctx.now)
@@ -232,11 +243,11 @@ def show_score_grid(round_id: str, ctx: SignedInAsOfDay, wall: str = "") -> Resp
     is_editing = is_adopter and (is_form_requested or not (awaited_count or is_correction))
     if is_editing:
         ctx.redisplayed_form = ctx.redisplayed_form or draft
-    columns = _read_columns(ctx.submitted_form, round_, grid, is_correction) if is_editing else {}
+    columns_by_unit_id = _read_columns(ctx.submitted_form, round_, grid, is_correction) if is_editing else {}
     if is_editing and draft:
         errors = [
-            *_find_moved_scores(ctx, draft.form, columns, is_correction),
-            *_find_typing_errors(draft.form, columns),
+            *_find_changed_scores(ctx, draft.form, columns_by_unit_id, is_correction),
+            *_find_typing_errors(draft.form, columns_by_unit_id),
         ]
         if errors:
             ctx.redisplayed_form = replace(ctx.build_refused_form(draft.form, FormErrors(errors)), status=draft.status)
@@ -245,16 +256,16 @@ def show_score_grid(round_id: str, ctx: SignedInAsOfDay, wall: str = "") -> Resp
     describe_note = describe_unchecked_scores if is_editing and awaited_count else describe_missing_scores
     return ctx.render_page(
         "round/scores.html",
-        **header_variables,
+        **header_context,
         grid=grid,
         rulebook=find_case_rulebook(ctx, round_),
-        awards_of_leaders=list_top_rank_awards(ctx, round_),
-        is_adopter=is_adopter,
-        corrects=is_correction,
-        columns=columns,
-        outputs=_format_totals_and_ranks(ctx, round_, columns),
-        scores_awaited=awaited_count,
-        adoption_note=describe_note(ctx, round_) if is_adopter else "",
+        top_rank_awards=list_top_rank_awards(ctx, round_),
+        may_adopt=is_adopter,
+        is_correction=is_correction,
+        columns_by_unit_id=columns_by_unit_id,
+        texts_by_output_name=_format_totals_and_ranks(ctx, round_, columns_by_unit_id),
+        awaited_score_count=awaited_count,
+        scoring_note=describe_note(ctx, round_) if is_adopter else "",
     )
 
 
@@ -273,9 +284,11 @@ async def preview_totals(round_id: str, ctx: SignedIn) -> Response:
 
 def _build_totals_response(ctx: PageContext, round_id: str, form: Form) -> Response:
     round_ = ctx.get_visible_round(round_id)
-    columns = _read_columns(form, round_, build_score_grid(ctx, round_), round_.stage is not RoundStage.SCORING)
-    messages = {error.field: ctx.format_form_error(error) for error in _find_typing_errors(form, columns)}
-    return JSONResponse({**_format_totals_and_ranks(ctx, round_, columns), "faults": messages})
+    columns_by_unit_id = _read_columns(
+        form, round_, build_score_grid(ctx, round_), round_.stage is not RoundStage.SCORING
+    )
+    messages = {error.field: ctx.format_form_error(error) for error in _find_typing_errors(form, columns_by_unit_id)}
+    return JSONResponse({**_format_totals_and_ranks(ctx, round_, columns_by_unit_id), "faults": messages})
 
 
 def _set_draft_path(round_id: str, ctx: SignedIn, correct: str = "") -> PageContext:
@@ -292,14 +305,20 @@ async def adopt_scores(
     """Adopt or correct the scores. The URL says which, so that an adoption that is sent again stays one."""
     round_ = await run_in_threadpool(ctx.get_visible_round, round_id)
     is_correction = bool(correct)
-    columns = _read_columns(form, round_, await run_in_threadpool(build_score_grid, ctx, round_), is_correction)
-    if faults := [*_find_form_errors(ctx, form, columns, is_correction)]:
+    columns_by_unit_id = _read_columns(
+        form, round_, await run_in_threadpool(build_score_grid, ctx, round_), is_correction
+    )
+    if errors := [*_find_form_errors(ctx, form, columns_by_unit_id, is_correction)]:
         with suppress(FormError):  # the last keystrokes may be newer than the draft
             await run_in_threadpool(save_form_draft, ctx, form)
-        raise FormErrors(faults)
+        raise FormErrors(errors)
 
     # A correction sends only the units with typed points. An adoption also sends those with recorded points.
-    columns_to_send = [column for column in columns.values() if column.typed or (column.standing and not is_correction)]
+    columns_to_send = [
+        column
+        for column in columns_by_unit_id.values()
+        if column.typed_points or (column.recorded_points and not is_correction)
+    ]
     if is_correction and not columns_to_send:
         raise FormError("no_points_typed")
 
@@ -310,7 +329,9 @@ async def adopt_scores(
         sheets = tuple(column.final_sheet for column in columns_to_send)
         request = AdoptSheets(ctx.actor, form.parse_whole_number("table_version"), sheets, remark, reason=reason)
     else:
-        totals = tuple(FinalScore(column.unit.unit_id, column.points[0], column.reason) for column in columns_to_send)
+        totals = tuple(
+            FinalScore(column.unit_score.unit_id, column.final_points[0], column.reason) for column in columns_to_send
+        )
         request = AdoptScores(ctx.actor, totals, remark, reason=reason)
     if not is_correction and round_.stage is RoundStage.SCORING:
         # A unit may submit a score sheet during this request, and then the adoption must be refused.
@@ -318,35 +339,36 @@ async def adopt_scores(
     return await ctx.container.acts.perform_act(round_id, form.idempotency_key, request)
 
 
-def _find_typing_errors(form: Form, columns: Mapping[str, UnitColumn]) -> Iterator[FormError]:
+def _find_typing_errors(form: Form, columns_by_unit_id: Mapping[str, UnitColumn]) -> Iterator[FormError]:
     """Find the errors of a form that is not sent yet, in which a blank cell is none."""
-    return (fault for column in columns.values() for fault in column.faults if form.get_text(fault.field))
+    return (error for column in columns_by_unit_id.values() for error in column.errors if form.get_text(error.field))
 
 
-def _find_moved_scores(
-    ctx: PageContext, form: Form, columns: Mapping[str, UnitColumn], corrects: bool
+def _find_changed_scores(
+    ctx: PageContext, form: Form, columns_by_unit_id: Mapping[str, UnitColumn], is_correction: bool
 ) -> Iterator[FormError]:
+    """Yield an error if a unit's recorded points have changed since the page showed them."""
     # An adoption also adopts the cells that nobody typed into, so the user must have seen them. A correction does not.
-    current_hashes = {unit_id: column.shown_hash for unit_id, column in columns.items()}
-    changed_hashes = current_hashes.items() ^ form.get_fields_with_prefix(SHOWN).items()
+    current_hashes = {unit_id: column.shown_hash for unit_id, column in columns_by_unit_id.items()}
+    changed_hashes = current_hashes.items() ^ form.get_fields_with_prefix(SHOWN_HASH_PREFIX).items()
     changed_unit_ids = {unit_id for unit_id, _ in changed_hashes}
-    if changed_unit_ids and not corrects:
+    if changed_unit_ids and not is_correction:
         yield FormError("scores_moved", units="; ".join(sorted(map(ctx.name_lookup.get_unit_name, changed_unit_ids))))
 
 
 def _find_form_errors(
-    ctx: PageContext, form: Form, columns: Mapping[str, UnitColumn], corrects: bool
+    ctx: PageContext, form: Form, columns_by_unit_id: Mapping[str, UnitColumn], is_correction: bool
 ) -> Iterator[FormError]:
-    yield from _find_moved_scores(ctx, form, columns, corrects)
-    for unit_id, column in columns.items():
-        yield from column.faults
+    yield from _find_changed_scores(ctx, form, columns_by_unit_id, is_correction)
+    for unit_id, column in columns_by_unit_id.items():
+        yield from column.errors
         if column.needs_reason and not column.reason:
-            yield FormError("unit_reason_missing", REASON + unit_id)
+            yield FormError("unit_reason_missing", REASON_PREFIX + unit_id)
 
 
 def _join_reasons(columns: Sequence[UnitColumn]) -> str:
     """Join the units' reasons into that of the whole correction, which its audit entry and the minutes show."""
-    reasons = {column.unit.unit_name: column.reason for column in columns if column.reason}
-    if len({*reasons.values()}) == 1:
-        return next(iter(reasons.values()))
-    return "; ".join(f"{name}: {reason}" for name, reason in reasons.items())
+    reasons_by_unit_name = {column.unit_score.unit_name: column.reason for column in columns if column.reason}
+    if len({*reasons_by_unit_name.values()}) == 1:
+        return next(iter(reasons_by_unit_name.values()))
+    return "; ".join(f"{name}: {reason}" for name, reason in reasons_by_unit_name.items())

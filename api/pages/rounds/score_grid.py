@@ -1,4 +1,4 @@
-"""A round's score grid (criteria by units, or one row of totals without a score table), and who cross-checks whom."""
+"""A round's score grid: criteria by units, or one row of totals without a score table."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass
@@ -6,22 +6,10 @@ from decimal import Decimal
 from functools import cached_property
 from itertools import groupby
 
-from fastapi import APIRouter
-from starlette.responses import Response
-
 from api.pages.base.context import PageContext
-from api.pages.base.dependencies import SignedIn
-from api.pages.base.form_handling import form_route
-from api.pages.base.form_parsing import Form
-from api.pages.base.receipts import AnyReceipt
-from api.pages.rounds import rounds
 from api.pages.rounds.roles import find_case_rulebook
-from api.web.routing import SnapshotRoute
-from suyton.domain.round.procedure import RoundAct
-from suyton.domain.round.requests import AssignChecks, suggest_cross_checkers
 from suyton.domain.round.score_table import (
     MAX_SCORE_DECIMALS,
-    Check,
     Criterion,
     Dispute,
     ScoreLine,
@@ -33,11 +21,9 @@ from suyton.domain.round.score_table import (
 from suyton.domain.round.scores import TOTAL_CRITERION_CODE
 from suyton.domain.round.state import BlocRound
 
-router = APIRouter(prefix="/rounds/{round_id}", route_class=SnapshotRoute)
-
-POINTS = "points:"
+POINTS_PREFIX = "points:"
 """The prefix of the form fields for points."""
-REASON = "reason:"
+REASON_PREFIX = "reason:"
 """The prefix of the form fields for the reason of a change."""
 
 
@@ -45,23 +31,23 @@ REASON = "reason:"
 class ScoreCell:
     """One unit's points for one criterion: self-score, cross-check and final score."""
 
-    unit: ScoreLine
+    unit_score: ScoreLine
     criterion: Criterion
-    own: SheetLine | None
-    cross: SheetLine | None
-    final: SheetLine | None
+    self_entry: SheetLine | None
+    cross_entry: SheetLine | None
+    final_entry: SheetLine | None
 
     @property
     def form_key(self) -> str:
-        return f"{self.unit.unit_id}:{self.criterion.code}"
+        return f"{self.unit_score.unit_id}:{self.criterion.code}"
 
     @property
     def disputes(self) -> list[Dispute]:
-        return [dispute for dispute in self.unit.disputes if dispute.criterion in ("", self.criterion.code)]
+        return [dispute for dispute in self.unit_score.disputes if dispute.criterion in ("", self.criterion.code)]
 
     @cached_property
     def entered_scores(self) -> tuple[SheetLine, ...]:
-        return tuple(line for line in (self.own, self.cross, self.final) if line is not None)
+        return tuple(entry for entry in (self.self_entry, self.cross_entry, self.final_entry) if entry is not None)
 
     @property
     def latest_score(self) -> SheetLine | None:
@@ -69,7 +55,7 @@ class ScoreCell:
 
     @cached_property
     def has_differing_scores(self) -> bool:
-        return len({line.points for line in self.entered_scores}) > 1
+        return len({entry.points for entry in self.entered_scores}) > 1
 
 
 @dataclass(frozen=True)
@@ -88,23 +74,31 @@ class ScoreGrid:
 
     table: ScoreTable
     """The bloc's table, or else one whose only criterion is the total."""
-    units: tuple[ScoreLine, ...]
-    places: Mapping[str, int]
+    unit_scores: tuple[ScoreLine, ...]
+    ranks_by_unit_id: Mapping[str, int]
     rows: tuple[CriterionRow, ...]
 
     @property
     def rows_by_group(self) -> list[tuple[str, list[CriterionRow]]]:
         return [(name, [*rows]) for name, rows in groupby(self.rows, lambda row: row.criterion.group)]
 
-    def list_unit_cells(self, line: ScoreLine) -> list[ScoreCell]:
-        if line not in self.units:  # it has ended without a score
-            return [ScoreCell(line, row.criterion, own=None, cross=None, final=None) for row in self.rows]
-        column = self.units.index(line)
-        return [row.cells[column] for row in self.rows]
+    def list_unit_cells(self, unit_score: ScoreLine) -> list[ScoreCell]:
+        if unit_score not in self.unit_scores:  # it has ended without a score
+            return [
+                ScoreCell(unit_score, row.criterion, self_entry=None, cross_entry=None, final_entry=None)
+                for row in self.rows
+            ]
+        column_index = self.unit_scores.index(unit_score)
+        return [row.cells[column_index] for row in self.rows]
 
     @property
     def differing_cells(self) -> list[ScoreCell]:
-        return [cell for line in self.units for cell in self.list_unit_cells(line) if cell.has_differing_scores]
+        return [
+            cell
+            for unit_score in self.unit_scores
+            for cell in self.list_unit_cells(unit_score)
+            if cell.has_differing_scores
+        ]
 
 
 SheetLinesByUnit = Mapping[tuple[str, SheetKind], Mapping[str, SheetLine]]
@@ -115,18 +109,20 @@ def build_score_grid(ctx: PageContext, round_: BlocRound) -> ScoreGrid:
     table = round_.table or _build_total_only_table(ctx, round_)
     sheets = _load_sheet_lines(ctx, round_)
     ranks_by_unit = compute_unit_ranks(round_.scores)
-    units = sorted(round_.competitors, key=lambda line: ranks_by_unit.get(line.unit_id, len(round_.scores)))
+    unit_scores = sorted(
+        round_.competitors, key=lambda unit_score: ranks_by_unit.get(unit_score.unit_id, len(round_.scores))
+    )
 
-    def build_cell(line: ScoreLine, criterion: Criterion) -> ScoreCell:
-        own_line = sheets.get((line.unit_id, SheetKind.SELF), {}).get(criterion.code)
-        cross_line = sheets.get((line.unit_id, SheetKind.CROSS), {}).get(criterion.code)
-        final_line = sheets.get((line.unit_id, SheetKind.FINAL), {}).get(criterion.code)
-        return ScoreCell(line, criterion, own=own_line, cross=cross_line, final=final_line)
+    def build_cell(unit_score: ScoreLine, criterion: Criterion) -> ScoreCell:
+        self_entry = sheets.get((unit_score.unit_id, SheetKind.SELF), {}).get(criterion.code)
+        cross_entry = sheets.get((unit_score.unit_id, SheetKind.CROSS), {}).get(criterion.code)
+        final_entry = sheets.get((unit_score.unit_id, SheetKind.FINAL), {}).get(criterion.code)
+        return ScoreCell(unit_score, criterion, self_entry=self_entry, cross_entry=cross_entry, final_entry=final_entry)
 
     rows = []
     for criterion in table.criteria:
-        rows.append(CriterionRow(criterion, tuple(build_cell(line, criterion) for line in units)))
-    return ScoreGrid(table, tuple(units), ranks_by_unit, tuple(rows))
+        rows.append(CriterionRow(criterion, tuple(build_cell(unit_score, criterion) for unit_score in unit_scores)))
+    return ScoreGrid(table, tuple(unit_scores), ranks_by_unit, tuple(rows))
 
 
 def _build_total_only_table(ctx: PageContext, round_: BlocRound) -> ScoreTable:
@@ -144,37 +140,15 @@ def _load_sheet_lines(ctx: PageContext, round_: BlocRound) -> SheetLinesByUnit:
             sheets[sheet.unit_id, sheet.kind] = {line.code: line for line in sheet.lines}
         return sheets
 
-    for unit in round_.scores:
+    for unit_score in round_.scores:
         totals = (
-            (SheetKind.SELF, unit.self_score, ""),
-            (SheetKind.CROSS, unit.cross_score, unit.cross_reason),
-            (SheetKind.FINAL, unit.final_score, unit.final_reason),
+            (SheetKind.SELF, unit_score.self_score, ""),
+            (SheetKind.CROSS, unit_score.cross_score, unit_score.cross_reason),
+            (SheetKind.FINAL, unit_score.final_score, unit_score.final_reason),
         )
         for kind, score, reason in totals:
             if score is not None:
-                sheets[unit.unit_id, kind] = {TOTAL_CRITERION_CODE: SheetLine(TOTAL_CRITERION_CODE, score, reason)}
+                sheets[unit_score.unit_id, kind] = {
+                    TOTAL_CRITERION_CODE: SheetLine(TOTAL_CRITERION_CODE, score, reason)
+                }
     return sheets
-
-
-# --- cross-check assignments ---
-
-
-@router.get("/checks")
-def show_cross_check_assignments(round_id: str, ctx: SignedIn) -> Response:
-    round_ = ctx.get_visible_round(round_id)
-    head = rounds.build_round_header_variables(ctx, round_)
-    return ctx.render_page(
-        "round/cross_check_assignment.html",
-        **head,
-        checks=suggest_cross_checkers(round_),
-        assigning=RoundAct.ASSIGN_CHECKS in head["acts"],
-    )
-
-
-@router.post("/checks")
-@form_route(show_cross_check_assignments, "/rounds/{round_id}")
-async def assign_cross_checks(round_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
-    """Assign the cross-checks. A unit with no checker chosen may be checked by any other."""
-    checkers_by_unit_id = form.get_fields_with_prefix("checker:")
-    checks = tuple(Check(unit_id, checker_id) for unit_id, checker_id in checkers_by_unit_id.items() if checker_id)
-    return await ctx.container.acts.perform_act(round_id, form.idempotency_key, AssignChecks(ctx.actor, checks))

@@ -20,7 +20,7 @@ from api.pages.rounds.roles import (
     list_own_member_units,
     list_possible_checkers,
 )
-from api.pages.rounds.score_grid import POINTS, REASON, ScoreCell, build_score_grid
+from api.pages.rounds.score_grid import POINTS_PREFIX, REASON_PREFIX, ScoreCell, build_score_grid
 from api.services.texts.finding_text import format_cell_errors
 from api.web import files as web_files
 from api.web.middleware.body_limit import MAX_FORM_FIELDS, accepts_uploads
@@ -64,7 +64,7 @@ def _render_uploaded_sheet(ctx: PageContext, round_id: str, unit_id: str, form: 
         ctx.redisplayed_form = ctx.build_refused_form(form, error)
     except errors.SheetFileFaulty as file_error:
         messages = format_cell_errors(ctx.container.wording, ctx.language, file_error.facts["cells"])
-        sheet_file = ParsedSheetFile(faults=tuple(messages))
+        sheet_file = ParsedSheetFile(error_messages=tuple(messages))
         sentence = ctx.say("page.sheet.file_refused", count=file_error.facts["count"])
         ctx.redisplayed_form = RedisplayedForm(sentence, form, 422)
     return render_score_sheet(ctx, round_id, unit_id, sheet_file)
@@ -78,7 +78,7 @@ EVIDENCE_PREFIX = "evidence:"
 @dataclass(frozen=True)
 class ParsedSheetFile:
     lines: tuple[SheetLine, ...] = ()
-    faults: tuple[str, ...] = ()
+    error_messages: tuple[str, ...] = ()
 
 
 NO_SHEET_FILE = ParsedSheetFile()
@@ -90,15 +90,17 @@ def show_score_sheet(round_id: str, unit_id: str, ctx: SignedIn) -> Response:
 
 
 def render_score_sheet(
-    ctx: PageContext, round_id: str, unit_id: str, read: ParsedSheetFile = NO_SHEET_FILE
+    ctx: PageContext, round_id: str, unit_id: str, sheet_file: ParsedSheetFile = NO_SHEET_FILE
 ) -> Response:
     round_ = ctx.get_visible_round(round_id)
-    refusal = ctx.redisplayed_form
-    line = round_.line(unit_id)
+    redisplayed_form = ctx.redisplayed_form
+    unit_score = round_.line(unit_id)
     table = get_score_table(round_)
     own_unit_ids = list_own_member_units(ctx, round_)
-    cells = build_score_grid(ctx, round_).list_unit_cells(line)
-    unsent_lines = parse_sheet_form(ctx, refusal.form, round_, unit_id).lines if refusal else read.lines
+    cells = build_score_grid(ctx, round_).list_unit_cells(unit_score)
+    unsent_lines = (
+        parse_sheet_form(ctx, redisplayed_form.form, round_, unit_id).lines if redisplayed_form else sheet_file.lines
+    )
     next_unit_id = next(
         (other_id for other_id in _list_units_to_cross_check(round_, own_unit_ids) if other_id != unit_id), ""
     )
@@ -106,17 +108,20 @@ def render_score_sheet(
         "round/sheet.html",
         round=round_,
         table=table,
-        line=line,
+        unit_score=unit_score,
         cells=cells,
-        start=_build_initial_sheet_lines(cells, read.lines),
-        kept=_list_stored_evidence(cells, read.lines, refusal),
-        read=read,
-        earned=_list_exemplar_evidence(ctx, round_, unit_id) if unit_id in own_unit_ids else (),
+        initial_entries_by_code=_build_initial_sheet_lines(cells, sheet_file.lines),
+        stored_evidence=_list_stored_evidence(cells, sheet_file.lines, redisplayed_form),
+        sheet_file=sheet_file,
+        exemplar_evidence=_list_exemplar_evidence(ctx, round_, unit_id) if unit_id in own_unit_ids else (),
         unsent_total=_sum_sheet_points(table, unsent_lines) if unsent_lines else None,
-        onward=f"/rounds/{round_.id}/sheets/{next_unit_id}" if next_unit_id else "",
-        filling=unit_id in own_unit_ids and RoundAct.SUBMIT_SELF_SCORE in list_allowed_round_acts(ctx, round_, unit_id),
-        checker_id=round_.find_checker_id(line),
-        checking=list_possible_checkers(ctx, round_, line, list_own_cross_checker_units(ctx, round_, own_unit_ids)),
+        next_sheet_url=f"/rounds/{round_.id}/sheets/{next_unit_id}" if next_unit_id else "",
+        is_self_scoring=unit_id in own_unit_ids
+        and RoundAct.SUBMIT_SELF_SCORE in list_allowed_round_acts(ctx, round_, unit_id),
+        checker_id=round_.find_checker_id(unit_score),
+        own_checker_unit_ids=list_possible_checkers(
+            ctx, round_, unit_score, list_own_cross_checker_units(ctx, round_, own_unit_ids)
+        ),
     )
 
 
@@ -131,54 +136,54 @@ def _list_exemplar_evidence(ctx: PageContext, round_: BlocRound, unit_id: str) -
 
 
 def _list_units_to_cross_check(round_: BlocRound, checker_unit_ids: Collection[str]) -> list[str]:
-    return [line.unit_id for line in list_checks_due_from(round_, checker_unit_ids)]
+    return [unit_score.unit_id for unit_score in list_checks_due_from(round_, checker_unit_ids)]
 
 
 def _build_initial_sheet_lines(cells: Iterable[ScoreCell], uploaded_lines: Iterable[SheetLine]) -> dict[str, SheetLine]:
-    self_scores = {cell.criterion.code: cell.own for cell in cells if cell.own}
+    self_scores = {cell.criterion.code: cell.self_entry for cell in cells if cell.self_entry}
     return self_scores | {line.code: line for line in uploaded_lines}
 
 
 def _list_stored_evidence(
-    cells: Iterable[ScoreCell], uploaded_lines: Iterable[SheetLine], refusal: RedisplayedForm | None
+    cells: Iterable[ScoreCell], uploaded_lines: Iterable[SheetLine], redisplayed_form: RedisplayedForm | None
 ) -> tuple[DocumentReference, ...]:
-    if refusal is not None and refusal.form.act_name == "submit_self_sheet":
-        return refusal.stored_files
+    if redisplayed_form is not None and redisplayed_form.form.act_name == "submit_self_sheet":
+        return redisplayed_form.stored_files
     return tuple(
-        replace(paper, kind=EVIDENCE_PREFIX + code)
+        replace(file, kind=EVIDENCE_PREFIX + code)
         for code, line in _build_initial_sheet_lines(cells, uploaded_lines).items()
-        for paper in line.evidence
+        for file in line.evidence
     )
 
 
 @dataclass(frozen=True)
 class ParsedSheetForm:
     lines: tuple[SheetLine, ...]
-    faults: tuple[FormError, ...]
+    errors: tuple[FormError, ...]
 
     def require_valid_lines(self) -> tuple[SheetLine, ...]:
-        if self.faults:
-            raise FormErrors(self.faults)
+        if self.errors:
+            raise FormErrors(self.errors)
         return self.lines
 
 
 def parse_sheet_form(
-    ctx: PageContext, form: Form, round_: BlocRound, unit_id: str, papers: Iterable[DocumentReference] = ()
+    ctx: PageContext, form: Form, round_: BlocRound, unit_id: str, files: Iterable[DocumentReference] = ()
 ) -> ParsedSheetForm:
     table = get_score_table(round_)
-    reasons = form.get_fields_with_prefix(REASON)
-    evidence_by_code = group_by(papers, lambda paper: paper.kind.removeprefix(EVIDENCE_PREFIX))
+    reasons_by_code = form.get_fields_with_prefix(REASON_PREFIX)
+    evidence_by_code = group_by(files, lambda file: file.kind.removeprefix(EVIDENCE_PREFIX))
 
     lines = []
     form_errors = []
-    for code, text in form.get_fields_with_prefix(POINTS).items():
+    for code, text in form.get_fields_with_prefix(POINTS_PREFIX).items():
         if not text:
             continue
         try:
-            points = parse_criterion_points(text, code, POINTS + code)
-            lines.append(SheetLine(code, points, reasons.get(code, ""), evidence_by_code.get(code, ())))
-        except FormError as exc:
-            form_errors.append(exc)
+            points = parse_criterion_points(text, code, POINTS_PREFIX + code)
+            lines.append(SheetLine(code, points, reasons_by_code.get(code, ""), evidence_by_code.get(code, ())))
+        except FormError as points_error:
+            form_errors.append(points_error)
 
     unreadable_fields = {error.field for error in form_errors}
     rule_errors = (
@@ -193,7 +198,7 @@ def parse_sheet_form(
 
 
 def _validate_sheet_lines(
-    table: ScoreTable, lines: Sequence[SheetLine], form: Form, unit: ScoreLine
+    table: ScoreTable, lines: Sequence[SheetLine], form: Form, unit_score: ScoreLine
 ) -> Iterator[errors.DomainError]:
     """Validate the lines against the table, unless the form is for another version of it."""
     if form.get_text("table_version") != str(table.version):
@@ -202,18 +207,20 @@ def _validate_sheet_lines(
     yield from line_errors
     if form.act_name == "submit_self_sheet":
         yield from score_table.find_missing_evidence(table, lines)
-    elif not line_errors and unit.self_sheet is not None:
+    elif not line_errors and unit_score.self_sheet is not None:
         full_sheet = score_table.validate_and_fill_sheet(table, lines)
-        yield from score_table.find_unexplained_changes(table, unit.self_sheet.points, full_sheet, unit.unit_name)
+        yield from score_table.find_unexplained_changes(
+            table, unit_score.self_sheet.points, full_sheet, unit_score.unit_name
+        )
 
 
 def _build_criterion_form_error(ctx: PageContext, error: errors.DomainError) -> FormError:
     field_prefixes: dict[type[errors.DomainError], str] = {
         errors.EvidenceMissing: f"paper:{EVIDENCE_PREFIX}",
-        errors.CriterionUnexplained: REASON,
+        errors.CriterionUnexplained: REASON_PREFIX,
     }
     criterion = error.facts["criterion"]
-    field = field_prefixes.get(type(error), POINTS) + criterion
+    field = field_prefixes.get(type(error), POINTS_PREFIX) + criterion
     return FormError("of_criterion", field, criterion=criterion, said=ctx.format_domain_error(error))
 
 
@@ -224,8 +231,10 @@ async def preview_sheet_total(round_id: str, unit_id: str, ctx: SignedIn) -> Res
 
 
 def _sum_sheet_points(table: ScoreTable, lines: Iterable[SheetLine]) -> Decimal:
-    points = {line.code: line.points for line in lines}
-    return score_table.compute_total_score(table, [points.get(criterion.code, ZERO) for criterion in table.criteria])
+    points_by_code = {line.code: line.points for line in lines}
+    return score_table.compute_total_score(
+        table, [points_by_code.get(criterion.code, ZERO) for criterion in table.criteria]
+    )
 
 
 def _build_sheet_total_response(ctx: PageContext, round_id: str, unit_id: str, form: Form) -> Response:
@@ -234,8 +243,10 @@ def _build_sheet_total_response(ctx: PageContext, round_id: str, unit_id: str, f
     sheet = parse_sheet_form(ctx, form, round_, unit_id)
     messages = {
         error.field: ctx.format_form_error(error)
-        for error in sheet.faults
-        if form.get_text(error.field.replace(REASON, POINTS, 1))  # a field that is still blank is not an error yet
+        for error in sheet.errors
+        if form.get_text(
+            error.field.replace(REASON_PREFIX, POINTS_PREFIX, 1)
+        )  # a field that is still blank is not an error yet
     }
     return JSONResponse({"total": ctx.format_number(_sum_sheet_points(table, sheet.lines)), "faults": messages})
 
@@ -244,9 +255,9 @@ def _build_sheet_total_response(ctx: PageContext, round_id: str, unit_id: str, f
 @accepts_uploads
 @form_route(render_score_sheet, "/rounds/{round_id}/sheets/{unit_id}")
 async def submit_self_sheet(round_id: str, unit_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
-    papers = await store_uploaded_files(ctx, form)
+    files = await store_uploaded_files(ctx, form)
     round_ = await run_in_threadpool(ctx.get_visible_round, round_id)
-    sheet = await run_in_threadpool(parse_sheet_form, ctx, form, round_, unit_id, papers)
+    sheet = await run_in_threadpool(parse_sheet_form, ctx, form, round_, unit_id, files)
     version = form.parse_whole_number("table_version")
     lines = sheet.require_valid_lines()
     request = SubmitSelfSheet(
@@ -277,7 +288,9 @@ def redirect_to_own_sheet(round_id: str, act: RoundAct, ctx: SignedIn) -> Respon
     own_unit_ids = list_own_member_units(ctx, round_)
     awaited_unit_ids = {
         RoundAct.SUBMIT_SELF_SCORE: [
-            line.unit_id for line in round_.scores if line.unit_id in own_unit_ids and line.self_score is None
+            unit_score.unit_id
+            for unit_score in round_.scores
+            if unit_score.unit_id in own_unit_ids and unit_score.self_score is None
         ],
         RoundAct.CROSS_CHECK_SCORE: _list_units_to_cross_check(round_, own_unit_ids),
     }.get(act, [])

@@ -11,10 +11,10 @@ from suyton.domain.rules.rulebook import AwardRule, CandidateRule
 
 @dataclass(frozen=True)
 class TopRankAward:
-    """An award that only a bloc's top-ranked units can get; `places` is the number of ranks that qualify."""
+    """An award that only a bloc's top-ranked units can get; `rank_count` ranks qualify."""
 
     award: AwardRule
-    places: int
+    rank_count: int
     condition: Stated | None
     """The Law's condition on leading the bloc."""
 

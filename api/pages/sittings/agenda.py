@@ -29,18 +29,18 @@ def list_sittings_taking_items(ctx: PageContext) -> list[Sitting]:
     sittings = [sitting for sitting in queries.list_open_sittings(ctx.visibility) if _may_add_items(ctx, sitting)]
     if not sittings:
         return []
-    agendas = list_rules_of_agendas(queries, ctx.container.rulebooks, sittings)
-    read_waiting = partial(queries.list_nominations, _build_awaiting_council_filter(ctx))
+    rules_of_agendas = list_rules_of_agendas(queries, ctx.container.rulebooks, sittings)
+    read_waiting_page = partial(queries.list_nominations, _build_awaiting_council_filter(ctx))
 
     # The first page usually has a nomination for every sitting, and then the others are not read.
-    taking_ids = set()
-    for nominations in iterate_pages(read_waiting):
-        for sitting, agenda in zip(sittings, agendas, strict=True):
-            if any(_fits_agenda(ctx, nomination, sitting, agenda) for nomination in nominations):
-                taking_ids.add(sitting.id)
-        if len(taking_ids) == len(sittings):
+    fitting_sitting_ids = set()
+    for nominations in iterate_pages(read_waiting_page):
+        for sitting, agenda_rules in zip(sittings, rules_of_agendas, strict=True):
+            if any(_fits_agenda(ctx, nomination, sitting, agenda_rules) for nomination in nominations):
+                fitting_sitting_ids.add(sitting.id)
+        if len(fitting_sitting_ids) == len(sittings):
             break
-    return [sitting for sitting in sittings if sitting.id in taking_ids]
+    return [sitting for sitting in sittings if sitting.id in fitting_sitting_ids]
 
 
 def _may_add_items(ctx: PageContext, sitting: Sitting) -> bool:
@@ -49,21 +49,21 @@ def _may_add_items(ctx: PageContext, sitting: Sitting) -> bool:
     return SittingAct.ADD_ITEMS in acts and can_add_items(sitting)
 
 
-def _fits_agenda(ctx: PageContext, case: Nomination, sitting: Sitting, agenda: Sequence[CaseRules]) -> bool:
-    return case.review_body is sitting.body and not any(list_agenda_rule_conflicts(ctx, [case], agenda))
+def _fits_agenda(ctx: PageContext, case: Nomination, sitting: Sitting, agenda_rules: Sequence[CaseRules]) -> bool:
+    return case.review_body is sitting.body and not any(list_agenda_rule_conflicts(ctx, [case], agenda_rules))
 
 
 def list_agenda_rule_conflicts(
-    ctx: PageContext, cases: Sequence[Nomination], agenda: Sequence[CaseRules] = ()
+    ctx: PageContext, cases: Sequence[Nomination], agenda_rules: Sequence[CaseRules] = ()
 ) -> list[MixedRules | None]:
     """List why each case cannot join the agenda and the cases before it. Cases under the same rules are judged once."""
-    keys = [(case.province_id, case.pack_id, case.pack_sha256, case.award_id, case.subject_kind) for case in cases]
-    cases_by_key = dict(zip(keys, cases, strict=True))
+    rule_keys = [(case.province_id, case.pack_id, case.pack_sha256, case.award_id, case.subject_kind) for case in cases]
+    cases_by_key = dict(zip(rule_keys, cases, strict=True))
 
     rules = list_case_rules(ctx.container.rulebooks, cases_by_key.values())
-    conflicts = list_sitting_refusals([*agenda, *rules])[len(agenda) :]
+    conflicts = list_sitting_refusals([*agenda_rules, *rules])[len(agenda_rules) :]
     conflicts_by_key = dict(zip(cases_by_key, conflicts, strict=True))
-    return [conflicts_by_key[key] for key in keys]
+    return [conflicts_by_key[key] for key in rule_keys]
 
 
 def _build_awaiting_council_filter(ctx: PageContext) -> NominationFilter:
@@ -81,6 +81,6 @@ def get_sitting_rulebook(ctx: PageContext, sitting: Sitting) -> Rulebook:
 
 
 def list_addable_nominations(ctx: PageContext, sitting: Sitting) -> Options:
-    agenda = list_agenda_rules(ctx.container.case_queries, ctx.container.rulebooks, sitting)
-    addable_cases = [case for case in list_awaiting_council(ctx) if _fits_agenda(ctx, case, sitting, agenda)]
+    agenda_rules = list_agenda_rules(ctx.container.case_queries, ctx.container.rulebooks, sitting)
+    addable_cases = [case for case in list_awaiting_council(ctx) if _fits_agenda(ctx, case, sitting, agenda_rules)]
     return list_candidate_options(ctx, map(build_ballot_candidate, addable_cases))

@@ -37,10 +37,14 @@ def build_attendance_defaults(ctx: PageContext, sitting: Sitting) -> AttendanceD
 
 
 def list_attendee_options(ctx: PageContext, sitting: Sitting) -> list[tuple[str, str]]:
-    no_vote = ctx.say("page.meeting.no_vote")
-    names = {seat.account_id: seat.name for seat in sitting.seats}
-    people = [(seat.account_id, seat.name if seat.votes else f"{seat.name} ({no_vote})") for seat in sitting.seats]
+    no_vote_label = ctx.say("page.meeting.no_vote")
+    names_by_account_id = {seat.account_id: seat.name for seat in sitting.seats}
+    options = [
+        (seat.account_id, seat.name if seat.votes else f"{seat.name} ({no_vote_label})") for seat in sitting.seats
+    ]
     for stand_in in sitting.stand_ins:
-        label = ctx.say("page.meeting.stand_in_present", name=stand_in.name, member=names[stand_in.member_id])
-        people.append((stand_in.account_id, label))
-    return people
+        label = ctx.say(
+            "page.meeting.stand_in_present", name=stand_in.name, member=names_by_account_id[stand_in.member_id]
+        )
+        options.append((stand_in.account_id, label))
+    return options

@@ -50,12 +50,12 @@ def show_written_opinion_form(sitting_id: str, ctx: SignedIn, member: str = "") 
         "sitting/opinion.html",
         sitting=sitting,
         member=sitting.seat_of(member),
-        replaces=not member
+        replaces_scanned_opinion=not member
         and sitting.seat_of(ctx.actor.account_id) in vote_entitlement.list_seats_with_scanned_opinion(sitting),
-        parts=sections,
-        groups=group_consecutive_items(sections, sitting.numbers),
-        known=load_candidate_profiles(ctx, slate),
-        numbers=sitting.numbers,
+        sections=sections,
+        item_groups=group_consecutive_items(sections, sitting.numbers),
+        profiles_by_id=load_candidate_profiles(ctx, slate),
+        item_numbers_by_id=sitting.numbers,
         choices=list(Choice),
         may_need_fewer=bool(slate) and may_need_fewer_votes(ctx, sitting),
     )
@@ -66,7 +66,7 @@ def show_written_opinion_form(sitting_id: str, ctx: SignedIn, member: str = "") 
 @form_route(show_written_opinion_form, "/sittings/{sitting_id}")
 async def submit_written_opinion(sitting_id: str, ctx: SignedIn, form: Form, member: str = "") -> AnyReceipt:
     """Submit a written opinion, or with ``member`` record one given on paper."""
-    papers = await store_uploaded_files(ctx, form)
+    files = await store_uploaded_files(ctx, form)
     if form.get_text("unread"):
         raise FormError("paper_unread")
 
@@ -75,7 +75,7 @@ async def submit_written_opinion(sitting_id: str, ctx: SignedIn, form: Form, mem
     request: Request[Sitting] = of_sitting.GiveOpinion(ctx.actor, choices, remark)
     if member:
         request = of_sitting.RecordOpinion(
-            actor=ctx.actor, member_id=member, choices=choices, paper=next(iter(papers), None), remark=remark
+            actor=ctx.actor, member_id=member, choices=choices, paper=next(iter(files), None), remark=remark
         )
 
     try:
@@ -85,21 +85,21 @@ async def submit_written_opinion(sitting_id: str, ctx: SignedIn, form: Form, mem
         raise build_blank_vote_line_errors(form, _build_opinion_form_sections(ctx, sitting, member)) from None
 
 
-def find_seat_awaiting_opinion(ctx: PageContext, sitting: Sitting, member: str = "") -> tuple[Sitting, Seat] | None:
-    """Return the sitting and the seat of ``member`` (default: the user), or None if that seat owes no opinion.
+def find_seat_awaiting_opinion(ctx: PageContext, sitting: Sitting, member_id: str = "") -> tuple[Sitting, Seat] | None:
+    """Return the sitting and the seat of ``member_id`` (default: the user), or None if that seat owes no opinion.
 
     For the user's own seat, the returned sitting omits any opinion entered for them from paper, which their own
     would replace.
     """
-    seat = sitting.seat_of(member or ctx.actor.account_id)
+    seat = sitting.seat_of(member_id or ctx.actor.account_id)
     if seat is None:
         return None
-    adjusted_sitting = sitting if member else vote_entitlement.remove_scanned_opinions(sitting, seat)
+    adjusted_sitting = sitting if member_id else vote_entitlement.remove_scanned_opinions(sitting, seat)
     return (adjusted_sitting, seat) if seat in vote_entitlement.list_seats_owing_opinion(adjusted_sitting) else None
 
 
-def _build_opinion_form_sections(ctx: PageContext, sitting: Sitting, member: str) -> tuple[BallotPaperSection, ...]:
-    sitting_and_seat = find_seat_awaiting_opinion(ctx, sitting, member)
+def _build_opinion_form_sections(ctx: PageContext, sitting: Sitting, member_id: str) -> tuple[BallotPaperSection, ...]:
+    sitting_and_seat = find_seat_awaiting_opinion(ctx, sitting, member_id)
     if sitting_and_seat is None or not agenda_items.list_agenda_or_revote_items(sitting):
         return ()
 

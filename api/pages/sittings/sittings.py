@@ -1,4 +1,4 @@
-"""The list of sittings, and the routes and tabs of a sitting's page."""
+"""The routes and tabs of a sitting's page."""
 
 from functools import partial
 from urllib.parse import quote
@@ -18,7 +18,6 @@ from api.pages.rounds.ballots import (
     REFRESH_SECONDS,
 )
 from api.pages.sittings.attendance import build_attendance_defaults, list_attendee_options
-from api.pages.sittings.convening import list_convenable_provinces
 from api.pages.sittings.forms import build_sitting_act_forms
 from api.pages.sittings.opinions import find_seat_awaiting_opinion
 from api.pages.sittings.voting import build_secrecy_warning, build_voting_template_context, list_non_voters
@@ -33,16 +32,6 @@ from suyton.domain.sitting.procedure import COUNTED_STAGES, PROCEDURE, SittingAc
 from suyton.domain.sitting.state import Sitting, build_role_scopes
 
 router = APIRouter(prefix="/sittings", route_class=SnapshotRoute)
-
-
-@router.get("")
-def list_sittings(ctx: SignedInAsOfDay, cursor: str = "") -> Response:
-    return ctx.render_page(
-        "sitting/list.html",
-        sittings=ctx.queries_as_of_day.list_sittings(cursor, visible_to=ctx.visibility),
-        may_convene=bool(list_convenable_provinces(ctx)),
-        count_without_snapshot=ctx.queries_as_of_day.count_cases_without_snapshot("sitting", ctx.visibility),
-    )
 
 
 @router.get("/{sitting_id}")
@@ -76,46 +65,47 @@ def show_projector_view(sitting_id: str, ctx: SignedIn) -> Response:
 
 
 def _build_sitting_tabs(ctx: PageContext, sitting: Sitting) -> list[Tab]:
-    agenda = "result" if sitting.stage in COUNTED_STAGES else "agenda"
-    counts = {agenda: str(len(sitting.agenda)), "people": str(sitting.member_count)}
+    first_tab = "result" if sitting.stage in COUNTED_STAGES else "agenda"
+    counts_by_tab = {first_tab: str(len(sitting.agenda)), "people": str(sitting.member_count)}
     sitting_url = build_case_url(sitting.chain)
-    suffixes = {agenda: "", "people": "/people", "minutes": "/minutes", "history": "/history"}
+    url_suffixes_by_tab = {first_tab: "", "people": "/people", "minutes": "/minutes", "history": "/history"}
     return [
-        Tab(sitting_url + end, ctx.get_label("sitting_part", name), counts.get(name, ""))
-        for name, end in suffixes.items()
+        Tab(sitting_url + url_suffix, ctx.get_label("sitting_part", name), counts_by_tab.get(name, ""))
+        for name, url_suffix in url_suffixes_by_tab.items()
     ]
 
 
 def _render_sitting_page(ctx: PageContext, sitting_id: str, part: str = "agenda") -> Response:
     sitting = ctx.get_visible_sitting(sitting_id)
     acts = ctx.list_possible_acts(sitting)
-    voting_variables = build_voting_template_context(ctx, sitting)
-    view: BallotView | None = voting_variables["view"]
+    voting_context = build_voting_template_context(ctx, sitting)
+    ballot_view: BallotView | None = voting_context["ballot_view"]
+    awaited_voter_ids = {voter.id for voter in ballot_view.turnout.awaited} if ballot_view else set()
     # Before the day of the sitting the act is refused, and the page says when it will be possible.
     acts_of_role = PROCEDURE.open_acts(sitting.stage, ctx.actor_for_forms, build_role_scopes(sitting), ctx.now)
     is_day_reached = of_sitting.has_sitting_day_come(sitting, ctx.now)
     return ctx.render_page(
         f"sitting/{part}.html",
-        **voting_variables,
+        **voting_context,
         tabs=_build_sitting_tabs(ctx, sitting),
-        is_agenda=part == "agenda",
-        everyone=list_attendee_options(ctx, sitting),
-        present=(*sitting.present, *(stand_in.account_id for stand_in in sitting.standing_in)),
-        answered={opinion.account_id: opinion.at for opinion in sitting.opinions},
-        non_voters=list_non_voters(ctx, sitting) if part == "people" else (),
-        may_correct=SittingAct.CORRECT_PRESENCE in acts,
-        drawn_kinds=() if ctx.past_day else list_sitting_paper_kinds(sitting),  # rendered from today's state
-        attendance=build_attendance_defaults(ctx, sitting) if SittingAct.RECORD_PRESENCE in acts else None,
-        is_early=SittingAct.RECORD_PRESENCE in acts_of_role and bool(sitting.agenda) and not is_day_reached,
+        is_agenda_tab=part == "agenda",
+        attendee_options=list_attendee_options(ctx, sitting),
+        present_ids=(*sitting.present, *(stand_in.account_id for stand_in in sitting.standing_in)),
+        opinion_times_by_id={opinion.account_id: opinion.at for opinion in sitting.opinions},
+        non_voter_ids=list_non_voters(ctx, sitting) if part == "people" else (),
+        may_correct_attendance=SittingAct.CORRECT_PRESENCE in acts,
+        generated_paper_kinds=() if ctx.past_day else list_sitting_paper_kinds(sitting),  # rendered from today's state
+        attendance_defaults=build_attendance_defaults(ctx, sitting) if SittingAct.RECORD_PRESENCE in acts else None,
+        is_before_sitting_day=SittingAct.RECORD_PRESENCE in acts_of_role
+        and bool(sitting.agenda)
+        and not is_day_reached,
         forms=build_sitting_act_forms(ctx, sitting, acts),
         minutes=load_sitting_minutes(ctx.queries_as_of_day, sitting),
-        may_vote=view is not None
-        and sitting.stage is SittingStage.VOTING
-        and ctx.actor_for_forms.account_id in {voter.id for voter in view.turnout.awaited},
-        may_answer=SittingAct.GIVE_OPINION in acts and bool(find_seat_awaiting_opinion(ctx, sitting)),
-        entered=vote_entitlement.list_seats_with_scanned_opinion(sitting),
+        may_vote=sitting.stage is SittingStage.VOTING and ctx.actor_for_forms.account_id in awaited_voter_ids,
+        may_give_opinion=SittingAct.GIVE_OPINION in acts and bool(find_seat_awaiting_opinion(ctx, sitting)),
+        seats_with_scanned_opinion=vote_entitlement.list_seats_with_scanned_opinion(sitting),
         may_enter_count=SittingAct.ENTER_PAPER_COUNT in acts,
-        may_record=SittingAct.RECORD_OPINION in acts,
+        may_record_opinion=SittingAct.RECORD_OPINION in acts,
         secrecy=build_secrecy_warning(ctx, sitting, acts),
         entries=ctx.queries_as_of_day.list_chain_entries(sitting.chain) if part == "history" else (),
     )

@@ -28,23 +28,27 @@ def build_voting_template_context(ctx: PageContext, sitting: Sitting) -> dict[st
     chains = sitting.chain, f"ballot:{sitting.ballot_id}"
     return {
         "sitting": hide_uncounted_opinions(sitting),
-        "asked": vote_entitlement.list_seats_asked_in_writing(sitting),
-        "unreturned": vote_entitlement.list_seats_owing_opinion(sitting),
-        "view": _find_current_ballot(ctx, sitting),
-        "groups": group_by_award_and_bloc(sitting.agenda, profiles),
-        "numbers": sitting.numbers,
-        "known": profiles,
-        "came": build_candidate_results(sitting.tally, opinions) if sitting.stage in COUNTED_STAGES else {},
-        "fallen": _find_nominations_failing_vote(sitting),
-        "votes": {vote.nomination_id: vote for vote in sitting.item_votes},
+        "seats_asked_in_writing": vote_entitlement.list_seats_asked_in_writing(sitting),
+        "seats_owing_opinion": vote_entitlement.list_seats_owing_opinion(sitting),
+        "ballot_view": _find_current_ballot(ctx, sitting),
+        "item_groups": group_by_award_and_bloc(sitting.agenda, profiles),
+        "item_numbers_by_id": sitting.numbers,
+        "profiles_by_id": profiles,
+        "results_by_id": build_candidate_results(sitting.tally, opinions) if sitting.stage in COUNTED_STAGES else {},
+        "failed_ids": _find_nominations_failing_vote(sitting),
+        "item_votes_by_id": {vote.nomination_id: vote for vote in sitting.item_votes},
         "open_vote": agenda_items.find_open_item_vote(sitting),
-        "lengths": ctx.container.database.changes.get_chain_lengths(chains),
+        "entry_counts_by_chain": ctx.container.database.changes.get_chain_lengths(chains),
     }
 
 
 def _find_nominations_failing_vote(sitting: Sitting) -> frozenset[str]:
-    lines = sitting.tally.lines if sitting.tally and sitting.stage in COUNTED_STAGES else ()
-    return frozenset(line.nomination_id for line in lines if line.result is not LineResult.CARRIED)
+    candidate_tallies = sitting.tally.lines if sitting.tally and sitting.stage in COUNTED_STAGES else ()
+    return frozenset(
+        candidate_tally.nomination_id
+        for candidate_tally in candidate_tallies
+        if candidate_tally.result is not LineResult.CARRIED
+    )
 
 
 def list_non_voters(ctx: PageContext, sitting: Sitting) -> set[str]:

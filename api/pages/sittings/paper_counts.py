@@ -56,8 +56,8 @@ def show_sitting_paper_count(sitting_id: str, ctx: SignedIn) -> Response:
             voting_sitting = council_vote.with_ballot_of_minutes(sitting, pending_count, rulebook, ctx.now)
             council_vote.check_council_paper_count(voting_sitting, pending_count, rulebook)
             tally = council_vote.tally_council_paper_count(voting_sitting, pending_count, rulebook)
-    except DomainError as obstacle:
-        return _render_page(ctx, sitting, ballot, None, obstacle)
+    except DomainError as error:
+        return _render_page(ctx, sitting, ballot, None, error)
     return _render_page(ctx, sitting, ballot, tally)
 
 
@@ -84,13 +84,13 @@ def _list_present_and_former_voters(ctx: PageContext, sitting: Sitting) -> tuple
 
 
 def _render_page(
-    ctx: PageContext, sitting: Sitting, ballot: Ballot | None, tally: Tally | None, obstacle: DomainError | None = None
+    ctx: PageContext, sitting: Sitting, ballot: Ballot | None, tally: Tally | None, error: DomainError | None = None
 ) -> Response:
     """Render the paper count page: the unconfirmed count with its ``tally``, and the form to enter a count."""
-    may_act = not isinstance(obstacle, NotAuthorised | WrongStage)
+    may_act = not isinstance(error, NotAuthorised | WrongStage)
     pending_count = find_pending_count(sitting.paper_counts) if may_act else None
-    voters, former_voters = _list_present_and_former_voters(ctx, sitting)
-    all_voters = [*voters, *former_voters]
+    voter_options, former_voter_options = _list_present_and_former_voters(ctx, sitting)
+    all_voter_options = [*voter_options, *former_voter_options]
     form_options = FormOptions(
         defaults={"ballot_id": pending_count.ballot_id if pending_count else ""}, hidden=["ballot_id"]
     )
@@ -100,51 +100,55 @@ def _render_page(
     return ctx.render_page(
         "sitting/paper_count.html",
         sitting=sitting,
-        everyone=voters,
-        former=former_voters,
-        pending=pending_count,
-        **_describe_pending_count(ctx, pending_count, tally, all_voters),
+        attendee_options=voter_options,
+        former_member_options=former_voter_options,
+        pending_count=pending_count,
+        **_build_pending_count_context(ctx, pending_count, tally, all_voter_options),
         slate=ballot.slate if ballot else (),
         tally=tally,
         warnings=act_warnings.list_for_council_count(sitting.id) if tally else (),
-        obstacle=ctx.format_domain_error(obstacle) if obstacle else "",
-        entry_form=_build_entry_form(ctx, sitting, pending_count, all_voters),
+        error_message=ctx.format_domain_error(error) if error else "",
+        entry_form=_build_entry_form(ctx, sitting, pending_count, all_voter_options),
         confirm_form=build_act_form(ctx, of_sitting.ConfirmPaperCount, form_options) if may_confirm else None,
         refuse_form=build_act_form(ctx, of_sitting.RefusePaperCount, form_options),
     )
 
 
-def _describe_pending_count(
-    ctx: PageContext, count: PaperCount | None, tally: Tally | None, voters: Options
+def _build_pending_count_context(
+    ctx: PageContext, pending_count: PaperCount | None, tally: Tally | None, voter_options: Options
 ) -> dict[str, Any]:
     """Build the template variables that say who attended, and which listed cases are on hold or not counted."""
-    if count is None:
-        return {"attended": [], "held_ids": set(), "uncounted": {}}
+    if pending_count is None:
+        return {"attendee_names": [], "held_ids": set(), "uncounted_names_by_id": {}}
 
-    listed_cases = ctx.container.case_queries.find_nominations_by_id(sorted(count.listed_ids)).values()
-    counted_ids = {line.nomination_id for line in tally.lines} if tally else set()
+    listed_cases = ctx.container.case_queries.find_nominations_by_id(sorted(pending_count.listed_ids)).values()
+    counted_ids = {candidate_tally.nomination_id for candidate_tally in tally.lines} if tally else set()
     return {
-        "attended": [name for account_id, name in voters if account_id in count.present],
+        "attendee_names": [name for account_id, name in voter_options if account_id in pending_count.present],
         "held_ids": {case.id for case in listed_cases if case.is_held},
-        "uncounted": {case.id: case.name_on_paper for case in listed_cases if case.id not in counted_ids},
+        "uncounted_names_by_id": {case.id: case.name_on_paper for case in listed_cases if case.id not in counted_ids},
     }
 
 
-def _build_entry_form(ctx: PageContext, sitting: Sitting, pending: PaperCount | None, voters: Options) -> ActForm:
+def _build_entry_form(
+    ctx: PageContext, sitting: Sitting, pending_count: PaperCount | None, voter_options: Options
+) -> ActForm:
     defaults: dict[str, object] = {"written_opinions": 0, "spoilt_papers": 0}
-    if pending:
-        names = ("held_at", "ballot_papers", "spoilt_papers", "present", "written_opinions")
-        defaults = {name: getattr(pending, name) for name in names}
+    if pending_count:
+        field_names = ("held_at", "ballot_papers", "spoilt_papers", "present", "written_opinions")
+        defaults = {name: getattr(pending_count, name) for name in field_names}
     elif sitting.was_held and sitting.stage is SittingStage.CONVENED:
         defaults["held_at"] = sitting.meets_at
-    scan = FileField("ballot_minutes", is_required=not pending, stored_name=pending.minutes.name if pending else "")
-    options = FormOptions({"present": voters}, defaults, file_fields=[scan], hidden=["votes"])
+    scan_field = FileField(
+        "ballot_minutes", is_required=not pending_count, stored_name=pending_count.minutes.name if pending_count else ""
+    )
+    options = FormOptions({"present": voter_options}, defaults, file_fields=[scan_field], hidden=["votes"])
     return build_act_form(ctx, of_sitting.EnterPaperCount, options)
 
 
-def _is_second_person(ctx: PageContext, sitting: Sitting, pending: PaperCount) -> bool:
-    user = of_sitting.ConfirmPaperCount(ctx.actor, pending.ballot_id).name_author(sitting, ctx.now)
-    return user.is_independent_of(pending.author)
+def _is_second_person(ctx: PageContext, sitting: Sitting, pending_count: PaperCount) -> bool:
+    user_as_author = of_sitting.ConfirmPaperCount(ctx.actor, pending_count.ballot_id).name_author(sitting, ctx.now)
+    return user_as_author.is_independent_of(pending_count.author)
 
 
 @router.post("/sittings/{sitting_id}/paper-count/acts/{name}")

@@ -1,0 +1,101 @@
+"""The forms on a decision's page, with their choices and defaults."""
+
+from api.pages.base.act_forms import ActForm, FileField, FormOptions, FormOptionsByRequest, build_fillable_act_forms
+from api.pages.base.context import PageContext
+from api.pages.decisions.drafting import (
+    SignerChoices,
+    list_provinces_user_may_draft_in,
+    list_ready_and_barred_signers,
+)
+from api.pages.decisions.paper_entries import (
+    build_paper_entry_options_by_request,
+)
+from api.pages.decisions.recipient_labels import build_recipient_labels
+from api.services.papers.decisions import (
+    get_decision_rulebook,
+)
+from suyton.domain.decision import requests as of_decision
+from suyton.domain.decision.procedure import DecisionStage
+from suyton.domain.decision.state import (
+    Decision,
+    DecisionKind,
+)
+from suyton.domain.rules.rulebook import AwardRule
+from suyton.domain.units.organisation import Province
+from suyton.papers.decision import format_cancellation_title
+
+
+def may_draft_again(ctx: PageContext, decision: Decision) -> bool:
+    return (
+        decision.stage is DecisionStage.SENT_BACK
+        and decision.kind.takes_from_lists
+        and _get_province_or_successor(ctx, decision) in list_provinces_user_may_draft_in(ctx)
+    )
+
+
+def build_decision_act_forms(ctx: PageContext, decision: Decision, acts: set[str]) -> list[ActForm]:
+    """Build the generic act forms, skipping acts with a custom form, such as signing."""
+    recipient_options = [*build_recipient_labels(ctx, decision).items()]
+    signers = list_decision_signers(ctx, decision)
+    other_signers = [(signer_id, label) for signer_id, label in signers.ready if signer_id != decision.signer_id]
+    is_register_shared = has_shared_numbering(ctx, decision.province_id)
+    options_by_request: FormOptionsByRequest = {
+        of_decision.StrikeRecipient: FormOptions({"nomination_id": recipient_options}, is_irreversible=True),
+        of_decision.Reassign: FormOptions({"signer_id": other_signers}, barred={"signer_id": signers.barred}),
+        of_decision.SendBack: FormOptions(is_irreversible=True),
+        of_decision.Renumber: FormOptions(is_irreversible=True),
+        of_decision.ReleaseNumber: FormOptions(is_irreversible=True),
+        **build_paper_entry_options_by_request(ctx, decision),
+        of_decision.HandInSigned: FormOptions(
+            intro=[ctx.say("page.decision_paper.signed_hint")],
+            file_fields=[FileField("signed_paper", is_required=True)],
+        ),
+        of_decision.Prepare: FormOptions(intro=[ctx.say("page.decision_paper.prepare_lead")]),
+        of_decision.Number: FormOptions(
+            intro=[] if is_register_shared else [_format_next_number_hint(ctx, decision)],
+            required={"number": is_register_shared},
+            is_irreversible=True,
+            hidden=() if decision.kind is DecisionKind.GRANT else ("golden_number",),
+        ),
+    }
+
+    classes_with_custom_form = {of_decision.Draft, of_decision.WordMerit, of_decision.Sign, of_decision.Issue}
+    request_classes = [
+        request_class
+        for request_class in of_decision.REQUESTS
+        if request_class.act in acts and request_class not in classes_with_custom_form
+    ]
+    return build_fillable_act_forms(ctx, request_classes, options_by_request)
+
+
+def _get_decision_award(ctx: PageContext, decision: Decision) -> AwardRule:
+    return get_decision_rulebook(ctx.container.paper_sources, decision).award(decision.award_id)
+
+
+def list_decision_signers(ctx: PageContext, decision: Decision) -> SignerChoices:
+    return list_ready_and_barred_signers(
+        ctx, (_get_province_or_successor(ctx, decision),), _get_decision_award(ctx, decision)
+    )
+
+
+def has_shared_numbering(ctx: PageContext, province_id: str) -> bool:
+    """Return whether other papers use the same number series, so numbers are typed in."""
+    return ctx.container.paper_sources.issuing_offices.get_document_settings(province_id).is_register_shared
+
+
+def _format_next_number_hint(ctx: PageContext, decision: Decision) -> str:
+    next_number = ctx.queries_as_of_day.peek_next_decision_number(decision, ctx.paper_numbering_year)
+    return ctx.say("page.decision_paper.number_lead", next=next_number)
+
+
+def build_cancellation_title(ctx: PageContext, decision: Decision) -> str:
+    return format_cancellation_title(decision, _get_decision_award(ctx, decision))
+
+
+def can_correct_or_cancel(ctx: PageContext, decision: Decision) -> bool:
+    is_grant = decision.kind is DecisionKind.GRANT and decision.stage is DecisionStage.ISSUED
+    return is_grant and _get_province_or_successor(ctx, decision) in list_provinces_user_may_draft_in(ctx)
+
+
+def _get_province_or_successor(ctx: PageContext, decision: Decision) -> Province:
+    return ctx.queries_as_of_day.get_province(decision.province_id)
