@@ -120,7 +120,7 @@ async def test_a_member_is_shown_a_sitting_to_come_however_many_were_held_since(
 async def test_a_units_home_leads_to_all_that_is_under_way(registrar, visitor, monkeypatch):
     every = "/nominations?only=open&unit_id=ban-dan-toc"
     assert every not in (await open_as(visitor, "ban-dan-toc", "/tasks")).links
-    monkeypatch.setattr("api.pages.home.units.MOST_SHOWN", 1)
+    monkeypatch.setattr("api.pages.home.units.MAX_CASE_ROWS", 1)
     add_people(registrar, NominationStage.RETURNED, 2)
     assert every in (await open_page(visitor, "/tasks")).links
 

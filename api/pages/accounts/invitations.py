@@ -27,14 +27,14 @@ router = APIRouter(prefix="/people/invitations", route_class=SnapshotRoute)
 class Invitation:
     person: Person
     link: LinkShown
-    office: str
-    """The label of the invited person's first office."""
+    role_label: str
+    """The label of the invited person's first role."""
 
     def format_letter_paragraphs(self, ctx: PageContext, inviting_body: str) -> tuple[str, ...]:
         say = ctx.say
         person = self.person
         return (
-            say("page.invitations.to", name=person.name, office=self.office),
+            say("page.invitations.to", name=person.name, office=self.role_label),
             say("page.invitations.invites"),
             say("page.invitations.opens", until=self.link.works_until, address=self.link.address),
             say("page.invitations.login", login=person.login),
@@ -51,18 +51,22 @@ def list_invitations(ctx: PasskeyConfirmed, of: str = "") -> Response:
     live_invitations = [invitation for invitation in invitations if invitation.is_unexpired(ctx)]
     requested_invitation = next((invitation for invitation in live_invitations if invitation.person.id == of), None)
     return ctx.render_page(
-        "people/invitations.html",
-        live=live_invitations,
-        over=[invitation for invitation in invitations if not invitation.is_unexpired(ctx)],
-        chosen=requested_invitation or next(iter(live_invitations), None),
-        body=_get_standing_body_name(ctx),
+        "account/invitations.html",
+        live_invitations=live_invitations,
+        expired_invitations=[invitation for invitation in invitations if not invitation.is_unexpired(ctx)],
+        shown_invitation=requested_invitation or next(iter(live_invitations), None),
+        standing_body_name=_get_standing_body_name(ctx),
     )
 
 
 @router.get("/letters")
 def show_invitation_letters(ctx: PasskeyConfirmed) -> Response:
     live_invitations = [invitation for invitation in _list_pending_invitations(ctx) if invitation.is_unexpired(ctx)]
-    return ctx.render_page("people/invitation_letters.html", live=live_invitations, body=_get_standing_body_name(ctx))
+    return ctx.render_page(
+        "account/invitation_letters.html",
+        live_invitations=live_invitations,
+        standing_body_name=_get_standing_body_name(ctx),
+    )
 
 
 @router.post("/renewal")
@@ -73,8 +77,10 @@ async def renew_expired_invitations(ctx: PasskeyConfirmed, form: Form) -> AnyRec
     for invitation in await run_in_threadpool(_list_pending_invitations, ctx):
         if invitation.is_unexpired(ctx):
             continue
-        key = f"{form.idempotency_key}.{invitation.person.id}"
-        receipt = await ctx.container.acts.perform_act(invitation.person.id, key, RenewAccess(ctx.actor, reason))
+        idempotency_key = f"{form.idempotency_key}.{invitation.person.id}"
+        receipt = await ctx.container.acts.perform_act(
+            invitation.person.id, idempotency_key, RenewAccess(ctx.actor, reason)
+        )
     return receipt
 
 
@@ -84,15 +90,15 @@ def _list_pending_invitations(ctx: PageContext) -> list[Invitation]:
         for person in ctx.container.database.people.list_province_staff(_get_administered_province_id(ctx))
         if person.stage is PersonStage.AT_WORK and not person.has_password
     }
-    links = ctx.container.database.credentials.list_password_links(people_by_id)
+    links_by_account_id = ctx.container.database.credentials.list_password_links(people_by_id)
     return [
         Invitation(
             person,
-            build_invitation_link_view(ctx, links[account_id]),
+            build_invitation_link_view(ctx, links_by_account_id[account_id]),
             next(map(ctx.format_role_and_scope, person.list_unexpired_appointments(ctx.now)), ""),
         )
         for account_id, person in people_by_id.items()
-        if account_id in links
+        if account_id in links_by_account_id
     ]
 
 

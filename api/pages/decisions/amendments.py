@@ -32,7 +32,7 @@ from api.pages.decisions.forms import (
     list_decision_signers,
 )
 from api.pages.decisions.recipient_labels import build_recipient_labels
-from api.pages.nominations.shared_record import describe_other_uses
+from api.pages.nominations.other_record_uses import describe_other_uses
 from api.services.papers.decisions import (
     apply_later_amendments,
 )

@@ -1,7 +1,6 @@
 """The audit log page. Its filters are query parameters, which a search can set."""
 
-from collections.abc import Collection, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from collections.abc import Collection, Iterator, Sequence
 from functools import partial
 from urllib.parse import quote
 
@@ -18,9 +17,6 @@ from api.pages.base.form_handling import form_route
 from api.pages.base.form_parsing import Form
 from api.pages.base.grouping import group_by
 from api.pages.history.filters import (
-    COLLECTIVE_RESULT_TAGS,
-    SIGNING_ACTIONS,
-    TAGS_BY_ACTION,
     describe_filters,
     find_whole_year,
     list_active_chips,
@@ -33,13 +29,14 @@ from api.pages.history.filters import (
 )
 from api.pages.history.search_answers import Topic, list_most_honoured, load_cases_answer, load_log_status
 from api.pages.history.search_redirects import DeclinedSearch, resolve_search
+from api.pages.history.who_acted import summarise_who_acted
 from api.schemas.fields import MAX_SEARCH_LENGTH
 from api.services.temporal.errors import NotRunning, translate_temporal_errors
 from api.services.visibility import may_see_service_health
 from api.web.routing import SnapshotRoute
 from suyton.adapters.persistence.paging import iterate_pages
 from suyton.adapters.spreadsheets.cells import Value
-from suyton.domain.audit import SealedEntry, SignatureStatus, compute_entry_hash, personal_data_matches_hash
+from suyton.domain.audit import SealedEntry, compute_entry_hash, personal_data_matches_hash
 from suyton.domain.errors import TemporalUnavailable
 from workflows.schedules import start_verification_now
 
@@ -77,12 +74,12 @@ def _render_audit_entries(ctx: PageContext, cursor: str) -> Response:
     page = ctx.container.case_queries.list_audit_entries(filters, cursor, oldest_first=oldest_first)
 
     cases_answer = None if cursor else load_cases_answer(ctx, page.items)
-    summary = None
+    who_acted = None
     if not (cases_answer and cases_answer.says_who_approved):
-        summary = _summarise_who_acted(ctx, params)
+        who_acted = summarise_who_acted(ctx, params)
     shown_entries = tuple(page.items)
-    if summary:
-        shown_entries += summary.entries
+    if who_acted:
+        shown_entries += who_acted.entries
 
     broken_hashes = {entry.hash for entry in page.items if not has_valid_entry_hash(entry)}
     folds_votes = not (filters.tag or filters.tags or filters.account_id or filters.person_name)
@@ -90,7 +87,7 @@ def _render_audit_entries(ctx: PageContext, cursor: str) -> Response:
         "history.html",
         page=page,
         rows=_group_votes_by_ballot(page.items, broken_hashes) if folds_votes else [[entry] for entry in page.items],
-        who_acted=summary,
+        who_acted=who_acted,
         case_answers=cases_answer,
         params=params,
         active_chips=tuple(list_active_chips(ctx)),
@@ -113,25 +110,22 @@ def _group_votes_by_ballot(
     """Group a page's entries into rows: one for the intact votes of each ballot, and one for each other entry."""
 
     def get_row_key(sealed_entry: SealedEntry) -> str:
-        return (
-            sealed_entry.entry.chain
-            if sealed_entry.entry.tag == VOTE_TAG and sealed_entry.hash not in broken_hashes
-            else sealed_entry.hash
-        )
+        is_intact_vote = sealed_entry.entry.tag == VOTE_TAG and sealed_entry.hash not in broken_hashes
+        return sealed_entry.entry.chain if is_intact_vote else sealed_entry.hash
 
     return list(group_by(entries, get_row_key).values())
 
 
 def _render_topic(ctx: PageContext, topic: Topic) -> Response:
     is_ranking = topic is Topic.MOST
-    log = None if is_ranking else load_log_status(ctx)
+    log_status = None if is_ranking else load_log_status(ctx)
     return ctx.render_page(
         "history_topic.html",
-        refresh=REFRESH_SECONDS if log and log.is_checking else 0,
+        refresh=REFRESH_SECONDS if log_status and log_status.is_checking else 0,
         topic=topic,
         active_chips=tuple(list_active_chips(ctx)) if is_ranking else (),
         award_counts=list_most_honoured(ctx) if is_ranking else (),
-        log_status=log,
+        log_status=log_status,
     )
 
 
@@ -143,7 +137,7 @@ async def start_log_check(ctx: SignedIn, form: Form) -> str:
     """Start verifying the audit log. Return the previous check's id, so that the page can detect a newer result."""
     if not may_see_service_health(ctx.actor, ctx.now):
         raise HTTPException(404)
-    last_check = (await run_in_threadpool(load_log_status, ctx)).last
+    last_check = (await run_in_threadpool(load_log_status, ctx)).last_check
     try:
         with translate_temporal_errors():
             await start_verification_now(ctx.container.client)
@@ -174,7 +168,7 @@ def _build_audit_export_rows(ctx: PageContext, kind: FileKind) -> Iterator[tuple
         undo_links = ctx.container.database.exceptions.find_undo_links(page)
         for sealed_entry in page:
             entry = sealed_entry.entry
-            link = undo_links.get_link(sealed_entry)
+            undo_link = undo_links.get_link(sealed_entry)
             yield (
                 format_export_time(ctx, entry.at, kind),
                 ctx.actors.format_name(sealed_entry),
@@ -183,89 +177,20 @@ def _build_audit_export_rows(ctx: PageContext, kind: FileKind) -> Iterator[tuple
                 ctx.actors.format_represented_party(sealed_entry),
                 ctx.translate_stored_reason(entry.reason),
                 sealed_entry.sequence,
-                "; ".join(filter(None, (ctx.format_undone_act(link.undoes), ctx.format_undone_by(link.undone_by)))),
+                "; ".join(
+                    filter(None, (ctx.format_undone_act(undo_link.undoes), ctx.format_undone_by(undo_link.undone_by)))
+                ),
             )
 
 
 EXPORT_BATCH_SIZE = 1000
 
 
-# --- the answer ----------------------------------------------------------------------------------
-
-MAX_SUMMARY_ENTRIES = 20
-
-
-@dataclass(frozen=True)
-class ActionPerformer:
-    account_id: str
-    name: str
-    behalf: str = ""
-    result_tag: str = ""
-    """Set instead of a person for the result of a bloc or council, which nobody decides alone."""
-
-
-@dataclass(frozen=True)
-class HistorySummary:
-    """The audit entries of one action, grouped by who did it, latest first."""
-
-    action: str
-    by: Mapping[ActionPerformer, Sequence[SealedEntry]]
-
-    @property
-    def entries(self) -> tuple[SealedEntry, ...]:
-        return tuple(entry for entries in self.by.values() for entry in entries)
-
-
-def _summarise_who_acted(ctx: PageContext, params: QueryParams) -> HistorySummary | None:
-    """Group the action's audit entries by who did it; None if there is no other filter or too many entries match.
-
-    Users take the summary for the answer to their question. So a search with words that were not understood gets no
-    summary, unless it asks about an action on a named case (the parameter `about`).
-    """
-    action = params.get("about") or params.get("act", "")
-    if params.get("about") == "voted" or action == "awarded":  # the cases' summaries name the votes and recipients
-        return None
-    if ctx.unused_search_words and not params.get("about"):
-        return None
-    if action not in TAGS_BY_ACTION or not describe_filters(ctx, params).keys() - {"act", "about"}:
-        return None
-
-    page = ctx.container.case_queries.list_audit_entries(parse_audit_filter(ctx, action), limit=MAX_SUMMARY_ENTRIES)
-    has_too_many_entries = bool(page.next_cursor)
-    if has_too_many_entries:
-        return None
-
-    entries_by_performer: dict[ActionPerformer, list[SealedEntry]] = {}
-    for entry in page.items:
-        if not (entry.signature and entry.signature.status is SignatureStatus.ANNULLED):
-            entries_by_performer.setdefault(_identify_performer(ctx, action, entry), []).append(entry)
-    return HistorySummary(action, entries_by_performer)
-
-
-def _identify_performer(ctx: PageContext, action: str, audit_entry: SealedEntry) -> ActionPerformer:
-    """Return who did the action in this audit entry.
-
-    If a clerk entered a signature from paper, that is the signer when `action` is signing or approval, else the
-    clerk.
-    """
-    entry = audit_entry.entry
-    causing_act = audit_entry.caused_by
-    signature = audit_entry.signature
-    if entry.tag in COLLECTIVE_RESULT_TAGS:
-        return ActionPerformer("", "", result_tag=entry.tag)
-    if signature and not causing_act and action not in {*SIGNING_ACTIONS, "approved"}:
-        return ActionPerformer(
-            entry.account_id, entry.account_name, ctx.name_lookup.get_role_scope_name(entry.role, entry.scope_id)
-        )
-    if signature:
-        chairman = ctx.name_lookup.names_by_account_id.get(signature.on_behalf_of, "")
-        return ActionPerformer(signature.account_id, signature.name, chairman)
-    name = causing_act.name if causing_act and causing_act.name else ctx.actors.format_name(audit_entry)
-    return ActionPerformer((causing_act or entry).account_id, name, ctx.actors.format_represented_party(audit_entry))
-
-
 def has_valid_entry_hash(audit_entry: SealedEntry) -> bool:
-    """Verify the hash of as much of the audit entry as the user may see."""
+    """Verify the hash of as much of the audit entry as the user may see.
+
+    An outline is a redacted entry, and `told_sum` is the hash of its personal data.
+    """
     if audit_entry.is_outline and not (audit_entry.entry.told_sum and audit_entry.entry.key):
         return True  # the hash covers a part that this user does not see
     is_hash_valid = (

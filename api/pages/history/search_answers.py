@@ -17,8 +17,8 @@ from suyton.domain.nomination.summary import CaseSummary
 _FILTERS_OF_PEOPLE = frozenset({"account_id", "person", "role"})
 _FILTERS_OF_ENTRIES = frozenset({*_FILTERS_OF_PEOPLE, "since", "until", "before", "tag", "stage", "noun"})
 """Filters that a summary cannot apply. With one of them, the audit entries say who approved."""
-CASES_SHOWN = 5
-RANKS_SHOWN = 10
+MAX_CASES = 5
+MAX_RANKS = 10
 
 
 class Topic(StrEnum):
@@ -43,7 +43,7 @@ class CasesAnswer:
 @dataclass(frozen=True)
 class LogStatus:
     may_check: bool
-    last: Verification | None = None
+    last_check: Verification | None = None
     is_checking: bool = False
     """True until a check has ended since the user started one."""
 
@@ -58,7 +58,8 @@ def load_cases_answer(ctx: PageContext, entries: Sequence[SealedEntry]) -> Cases
 
     names_nominee_or_decision = bool(nomination_ids or unit_id or nominee_name)
     has_entry_filter = bool(params.keys() & _FILTERS_OF_ENTRIES)
-    if action not in {"approved", "awarded"} and (action or not names_nominee_or_decision):
+    asks_about_cases = action in {"approved", "awarded"} or (not action and names_nominee_or_decision)
+    if not asks_about_cases:
         return None
     # A summary of whole cases would ignore a filter on who acted, and any search words that were not understood.
     if not names_nominee_or_decision and (params.keys() & _FILTERS_OF_PEOPLE or ctx.unused_search_words):
@@ -66,7 +67,7 @@ def load_cases_answer(ctx: PageContext, entries: Sequence[SealedEntry]) -> Cases
 
     if action or has_entry_filter:
         nomination_ids = nomination_ids or tuple(
-            {sealed.entry.case_id for sealed in entries if sealed.entry.case_type == "nomination"}
+            {sealed_entry.entry.case_id for sealed_entry in entries if sealed_entry.entry.case_type == "nomination"}
         )
         if not nomination_ids:
             return None
@@ -81,10 +82,10 @@ def load_cases_answer(ctx: PageContext, entries: Sequence[SealedEntry]) -> Cases
         visible_to=ctx.visibility,
     )
     queries = ctx.container.case_queries
-    page = queries.list_nominations(filters, limit=CASES_SHOWN)
+    page = queries.list_nominations(filters, limit=MAX_CASES)
     cases = [redact_nomination(ctx.visibility, case) for case in page.items]
 
-    explanations = {
+    explanations_by_case_id = {
         case.id: explain_nomination_status(queries, ctx.container.rulebooks, case, ctx.visibility, ctx.now)
         for case in cases
         if "why" in params
@@ -92,7 +93,7 @@ def load_cases_answer(ctx: PageContext, entries: Sequence[SealedEntry]) -> Cases
     asks_who_approved = (action or params.get("about")) == "approved"
     return CasesAnswer(
         tuple(ctx.load_case_summaries(cases).values()),
-        explanations,
+        explanations_by_case_id,
         has_more=bool(page.next_cursor),
         says_who_approved=bool(cases) and asks_who_approved and not has_entry_filter,
     )
@@ -108,8 +109,8 @@ def _list_nominations_of_decision(ctx: PageContext, chain: str, action: str) -> 
         return ()
     queries = ctx.container.case_queries
     decision_id = chain.removeprefix("decision:")
-    changes = queries.list_issued_changes([decision_id]) if action in {"cancelled", "corrected"} else []
-    decisions = changes or queries.find_decisions_by_id([decision_id]).values()
+    changing_decisions = queries.list_issued_changes([decision_id]) if action in {"cancelled", "corrected"} else []
+    decisions = changing_decisions or queries.find_decisions_by_id([decision_id]).values()
 
     nomination_ids = []
     for decision in decisions:
@@ -122,13 +123,15 @@ def list_most_honoured(ctx: PageContext) -> list[AwardCount]:
     params = ctx.query_params
     year = parse_year(params.get("year", "")) or 0
     filters = AwardFilter(ctx.visibility, year, params.get("award_id", ""), params.get("unit_id", ""))
-    return ctx.container.case_queries.list_most_honoured(filters, RANKS_SHOWN)
+    return ctx.container.case_queries.list_most_honoured(filters, MAX_RANKS)
 
 
 def load_log_status(ctx: PageContext) -> LogStatus:
     if not may_see_service_health(ctx.actor, ctx.now):
         return LogStatus(may_check=False)
-    last = next(iter(ctx.container.database.verifications.list_latest_results()), None)
+    last_check = next(iter(ctx.container.database.verifications.list_latest_results()), None)
     return LogStatus(
-        may_check=True, last=last, is_checking=ctx.query_params.get("checking") == (last.id if last else "")
+        may_check=True,
+        last_check=last_check,
+        is_checking=ctx.query_params.get("checking") == (last_check.id if last_check else ""),
     )

@@ -17,7 +17,7 @@ from suyton.domain.text.abbreviations import ALIASES_BY_CODE
 from suyton.wording import LANGUAGES, Language
 
 Terms = dict[str, str]
-"""What a search names, by the field of each term."""
+"""What a search names, by the field of each term, such as `{"act": "signed", "period": "2026-01-01/2026-01-31"}`."""
 
 NEGATION = "negation"
 AWARD_WORD = "award_word"
@@ -65,7 +65,7 @@ def resolve_search(ctx: PageContext, text: str) -> ResolvedSearch | DeclinedSear
     A negated term is left out if the search names a case, whose summary is true either way. Otherwise the search
     is declined. A case's explanation also says why something did not happen, so there a negation changes nothing.
     """
-    search = _parse(ctx, text)
+    search = _parse_search_text(ctx, text)
     terms = _replace_number_with_decision(ctx, search.values)
 
     # The field of each word, from the negation to the end of the search.
@@ -108,12 +108,12 @@ def _choose_page(ctx: PageContext, terms: Terms) -> tuple[str, Terms]:
         del terms["exception"]
         terms["act"] = "adopted"  # the conference changes a score by adopting another
     if terms.get("ask") == Topic.ALTERED:
-        return "/history", _take(terms, "ask")
+        return "/history", _pop_params(terms, "ask")
 
     is_explained = _asks_why_of_case(terms) and ("act" in terms or "exception" not in terms)
     is_about_many = not (terms.keys() & {"honoured", "chain", "person"} or is_explained)
-    page = (_choose_exceptions_page(ctx, terms) or _choose_overview_page(terms)) if is_about_many else None
-    return page or ("/history", _take_audit_filters(terms))
+    path_and_params = (_choose_exceptions_page(ctx, terms) or _choose_overview_page(terms)) if is_about_many else None
+    return path_and_params or ("/history", _pop_audit_filters(terms))
 
 
 def _choose_overview_page(terms: Terms) -> tuple[str, Terms] | None:
@@ -121,47 +121,51 @@ def _choose_overview_page(terms: Terms) -> tuple[str, Terms] | None:
     action = terms.get("act")
     list_name = terms.get("list")
     if DECISION_WORD in terms and list_name in {None, "open"} and terms.keys() <= _DECISION_LIST_TERMS:
-        return "/decisions", _take(terms, "award_id", "year") | ({"only": terms.pop("list")} if list_name else {})
+        return "/decisions", _pop_params(terms, "award_id", "year") | ({"only": terms.pop("list")} if list_name else {})
 
     if list_name in _LISTS_BY_STATUS and action != "assigned":
-        path, params, fields = _LISTS_BY_STATUS[list_name]
-        if "unit_id" in terms.keys() - fields:
+        path, params, filter_fields = _LISTS_BY_STATUS[list_name]
+        if "unit_id" in terms.keys() - filter_fields:
             return None  # the unit's cases show their status
         del terms["list"]
-        return path, params | _take(terms, *fields)
+        return path, params | _pop_params(terms, *filter_fields)
 
     if list_name == "all":
         del terms["list"]
         if not (action or "period" in terms):
-            return "/nominations", _take(terms, *_CASE_FIELDS)
+            return "/nominations", _pop_params(terms, *_CASE_FIELDS)
         terms.setdefault("act", "proposed")
     elif not action and terms.get("ask") == Topic.MOST:
-        return "/history", _take_without_dates(terms, "ask", "unit_id", "award_id", "year")
+        return "/history", _pop_params_with_award_year(terms, "ask", "unit_id", "award_id", "year")
     elif not action and list_name == "figures" and "unit_id" not in terms:
         del terms["list"]
         has_first_and_last_day = all(terms.get("period", "").split("/"))
         if has_first_and_last_day:  # the statistics go by award year, not by the decision's day
-            return "/nominations", {"stage": "honoured", "decided": terms.pop("period")} | _take(terms, *_CASE_FIELDS)
-        return "/statistics", _take(terms, *_CASE_FIELDS)
+            return "/nominations", {"stage": "honoured", "decided": terms.pop("period")} | _pop_params(
+                terms, *_CASE_FIELDS
+            )
+        return "/statistics", _pop_params(terms, *_CASE_FIELDS)
     return None
 
 
 def _choose_exceptions_page(ctx: PageContext, terms: Terms) -> tuple[str, Terms] | None:
     """Choose the page for a search about irregular cases, and remove the terms used; None if no page fits."""
-    kind = terms.get("exception")
-    if not kind or (kind == ExceptionKind.CORRECTED and terms.keys() & {"act", "noun"}):
+    exception_kind = terms.get("exception")
+    if not exception_kind or (exception_kind == ExceptionKind.CORRECTED and terms.keys() & {"act", "noun"}):
         return None
     if ctx.visibility.is_provincial_staff:
         del terms["exception"]
         lacks_first_day = terms.get("period", "/").startswith("/")
         time_field = "year" if "year" in terms or lacks_first_day else "period"
-        return "/exceptions", ({} if kind == "all" else {"kind": kind}) | _take(terms, time_field, "unit_id")
-    if kind == ExceptionKind.LATE:
-        return "/nominations", {"only": terms.pop("exception")} | _take(terms, *_CASE_FIELDS)
+        return "/exceptions", ({} if exception_kind == "all" else {"kind": exception_kind}) | _pop_params(
+            terms, time_field, "unit_id"
+        )
+    if exception_kind == ExceptionKind.LATE:
+        return "/nominations", {"only": terms.pop("exception")} | _pop_params(terms, *_CASE_FIELDS)
     return None
 
 
-def _take_audit_filters(terms: Terms) -> Terms:
+def _pop_audit_filters(terms: Terms) -> Terms:
     """Remove the terms that the audit log can filter by, and return them as its query parameters."""
     if not terms.keys() & {"act", "noun"} and terms.get("exception") in TAGS_BY_ACTION:
         terms["act"] = terms.pop("exception")
@@ -169,32 +173,32 @@ def _take_audit_filters(terms: Terms) -> Terms:
         terms["act"] = "awarded"
 
     action = terms.pop("act", "")
-    params = _take(terms, *CASE_PARAMS, "award_id", "year", "person", "period")
+    params = _pop_params(terms, *CASE_PARAMS, "award_id", "year", "person", "period")
     if action not in _ACTIONS_ON_DECISIONS:
-        params |= _take(terms, "bloc_id")
+        params |= _pop_params(terms, "bloc_id")
     if not params.keys() & {*CASE_PARAMS}:
         if action not in _ACTIONS_THAT_NAME_OTHERS:
-            params |= _take(terms, "role")
-        return params | ({"act": action} if action else _take(terms, "noun"))
+            params |= _pop_params(terms, "role")
+        return params | ({"act": action} if action else _pop_params(terms, "noun"))
 
     # A case's summary has its status and its prize. Its whole history is listed, and the action is highlighted.
-    _take(terms, "list")
-    return params | _take(terms, "why") | ({"about": action} if action else {})
+    _pop_params(terms, "list")
+    return params | _pop_params(terms, "why") | ({"about": action} if action else {})
 
 
-def _take(terms: Terms, *names: str) -> Terms:
+def _pop_params(terms: Terms, *fields: str) -> Terms:
     """Remove these terms, and return them as query parameters."""
-    params = {name: terms.pop(name) for name in names if name in terms}
+    params = {field: terms.pop(field) for field in fields if field in terms}
     since, _, until = params.pop("period", "").partition("/")
-    return params | {name: day for name, day in (("since", since), ("until", until)) if day}
+    return params | {field: day for field, day in (("since", since), ("until", until)) if day}
 
 
-def _take_without_dates(terms: Terms, *names: str) -> Terms:
-    """Take terms for a page that has only award years. There, “last year” is one."""
-    if "year" not in terms and (year := find_whole_year(_take(dict(terms), "period"))):
+def _pop_params_with_award_year(terms: Terms, *fields: str) -> Terms:
+    """Remove and return terms for a page that has only award years. There, “last year” is one."""
+    if "year" not in terms and (year := find_whole_year(_pop_params(dict(terms), "period"))):
         del terms["period"]
         terms["year"] = year
-    return _take(terms, *names)
+    return _pop_params(terms, *fields)
 
 
 # --- the terms of a search ------------------------------------------------------------------------
@@ -205,42 +209,46 @@ _IGNORED = re.compile(r"\b(?:kh[oô]ng|ch[uư]a)(?=\s*(?:[,.;?!]|$))|['’]s\b|\
 """Words that only look like a negation, at the end of a clause or before a number, and the English possessive."""
 
 
-def _parse(ctx: PageContext, text: str) -> ParsedSearch:
+def _parse_search_text(ctx: PageContext, text: str) -> ParsedSearch:
     """Parse a search against the names and keywords that it may contain, and then against the recipients' names."""
     text = re.sub(r"n['’]t\b", " not", _IGNORED.sub("", unicodedata.normalize("NFC", text)))
 
-    def parse(names: Mapping[str, Names]) -> ParsedSearch:
+    def parse(names_by_field: Mapping[str, Names]) -> ParsedSearch:
         """Parse with the fillers of the language that leaves the least unknown."""
         filler_lists = (_list_words(ctx, "search_words", {"fillers": ""}, [language]) for language in LANGUAGES)
-        readings = (parse_search(text, {**names, FILLER: fillers}, ("unit_id",), ctx.today) for fillers in filler_lists)
-        return min(readings, key=lambda reading: len(" ".join(reading.list_phrases())))
+        searches = (
+            parse_search(text, {**names_by_field, FILLER: fillers}, ("unit_id",), ctx.today) for fillers in filler_lists
+        )
+        return min(searches, key=lambda parsed_search: len(" ".join(parsed_search.list_phrases())))
 
-    vocabulary = _map_search_terms_by_field(ctx)
-    search = parse(vocabulary)
+    all_names_by_field = _map_search_terms_by_field(ctx)
+    search = parse(all_names_by_field)
 
     if search.list_phrases():  # some words were not understood
-        setback_words = [(action, word) for action, word in vocabulary["act"] if action in _SETBACKS]
-        setback_vocabulary = {**vocabulary, "act": setback_words}
-        setback_search = parse(setback_vocabulary)
+        setback_words = [(action, word) for action, word in all_names_by_field["act"] if action in _SETBACKS]
+        setback_names_by_field = {**all_names_by_field, "act": setback_words}
+        setback_search = parse(setback_names_by_field)
         if "act" in setback_search.values:
-            vocabulary = setback_vocabulary
+            all_names_by_field = setback_names_by_field
             search = setback_search
 
     if recipients := _find_recipients_in_search(ctx, search):
-        people = [person for person in vocabulary["person"] if person not in recipients]
-        search = parse({**vocabulary, "person": people, "honoured": recipients})
+        official_names = [
+            name_and_phrase for name_and_phrase in all_names_by_field["person"] if name_and_phrase not in recipients
+        ]
+        search = parse({**all_names_by_field, "person": official_names, "honoured": recipients})
     return search
 
 
-def _replace_number_with_decision(ctx: PageContext, values: Mapping[str, str]) -> Terms:
+def _replace_number_with_decision(ctx: PageContext, values_by_field: Mapping[str, str]) -> Terms:
     """Replace a number with the one decision that has it. A date next to the number is that decision's date."""
-    terms = dict(values)
+    terms = dict(values_by_field)
     if "number" not in terms:
         return terms
     year = extract_first_year(terms.get("period") or terms.get("year", ""))
     match ctx.container.case_queries.find_decisions_by_number(terms["number"], ctx.visibility, year):
         case [decision]:
-            _take(terms, "number", "year", "period")
+            _pop_params(terms, "number", "year", "period")
             terms["chain"] = decision.subject
     return terms
 
@@ -278,7 +286,10 @@ def _find_recipients_in_search(ctx: PageContext, search: ParsedSearch) -> list[t
 def _list_words(
     ctx: PageContext, vocabulary: str, values_by_code: Mapping[str, str], languages: Iterable[Language] = LANGUAGES
 ) -> Names:
-    """Pair each value with the words that the wording lists, separated by commas, under its code."""
+    """Pair each value with the words that the wording lists, separated by commas, under its code.
+
+    The value is what the word means in a search; it is "" where only the word matters.
+    """
     return [
         (value, word)
         for language in languages
@@ -316,21 +327,21 @@ def _list_award_names(ctx: PageContext, search_words: Names) -> Names:
 
 
 def _map_search_terms_by_field(ctx: PageContext) -> dict[str, Names]:
-    def list_asked(vocabulary: str) -> Names:
+    def list_keywords(vocabulary: str) -> Names:
         return _list_words(ctx, vocabulary, {code: code for code in ctx.list_vocabulary_codes(vocabulary)})
 
     return {
         "unit_id": _list_unit_names(ctx),
         "bloc_id": _list_bloc_names(ctx),
         "person": [(name, name) for name in ctx.container.database.accounts.list_names_by_id().values()],
-        "award_id": _list_award_names(ctx, list_asked("award_asked")),
-        "act": list_asked("deed_asked"),
-        "ask": list_asked("topic_asked"),
-        "exception": list_asked("exception_asked"),
-        "list": list_asked("list_asked"),
-        "noun": list_asked("noun_asked"),
+        "award_id": _list_award_names(ctx, list_keywords("award_asked")),
+        "act": list_keywords("deed_asked"),
+        "ask": list_keywords("topic_asked"),
+        "exception": list_keywords("exception_asked"),
+        "list": list_keywords("list_asked"),
+        "noun": list_keywords("noun_asked"),
         "role": [
-            *list_asked("role_asked"),
+            *list_keywords("role_asked"),
             *(
                 (Role.STANDING_OFFICER, province.standing_body_name)
                 for province in ctx.name_lookup.provinces_by_id.values()

@@ -21,22 +21,24 @@ MAX_RESULTS = 60
 @router.get("/search")
 def show_search_results(ctx: SignedIn, q: str = "") -> Response:
     """Show grouped results, best first; redirect a decision number to its page, a question to the audit log."""
-    text = " ".join(q.split())[:MAX_SEARCH_LENGTH]
+    search_text = " ".join(q.split())[:MAX_SEARCH_LENGTH]
     queries = ctx.container.case_queries
-    number, other_text = split_off_decision_number(text)
+    decision_number, other_text = split_off_decision_number(search_text)
     numbered_decisions = (
-        queries.find_decisions_by_number(number, ctx.visibility, extract_first_year(other_text)) if number else ()
+        queries.find_decisions_by_number(decision_number, ctx.visibility, extract_first_year(other_text))
+        if decision_number
+        else ()
     )
     if len(numbered_decisions) == 1:
         return RedirectResponse(build_case_url(numbered_decisions[0].subject), 303)
 
-    results = queries.search_everything(text, ctx.visibility, MAX_RESULTS) if text else ()
-    if text and not results:
-        search = resolve_search(ctx, text)
+    hits = queries.search_everything(search_text, ctx.visibility, MAX_RESULTS) if search_text else ()
+    if search_text and not hits:
+        search = resolve_search(ctx, search_text)
         if isinstance(search, DeclinedSearch) or search.is_understood:
-            return RedirectResponse(f"/history?{urlencode({'q': text})}", 303)
+            return RedirectResponse(f"/history?{urlencode({'q': search_text})}", 303)
 
-    groups = group_by(results, lambda result: result.noun)
+    hits_by_case_type = group_by(hits, lambda hit: hit.noun)
     return ctx.render_page(
-        "search.html", search_text=text, hits_by_case_type=groups, max_hits=MAX_RESULTS, all_hits=results
+        "search.html", search_text=search_text, hits_by_case_type=hits_by_case_type, max_hits=MAX_RESULTS, all_hits=hits
     )

@@ -9,15 +9,16 @@ from api.pages.home.user_tasks import list_user_todos
 
 def render_auditor_home(ctx: PageContext) -> Response:
     exception_links = [
-        (url, icon, ctx.get_label("exception_question", kind)) for kind, url, icon in AUDITOR_EXCEPTION_QUESTIONS
+        (url, icon, ctx.get_label("exception_question", exception_kind))
+        for exception_kind, url, icon in AUDITOR_EXCEPTION_QUESTIONS
     ]
     history_links = [
         (f"/history?act={action}", icon, ctx.get_label("question", action)) for action, icon in AUDITOR_QUICK_SEARCHES
     ]
     ranking_link = f"/history?ask={Topic.MOST}", "medal", ctx.get_label("topic", Topic.MOST)
-    questions = [*exception_links, ranking_link, *history_links]
+    question_links = [*exception_links, ranking_link, *history_links]
     return ctx.render_page(
-        "home/auditor.html", todos=list_user_todos(ctx), questions=questions, log=load_log_status(ctx)
+        "home/auditor.html", todos=list_user_todos(ctx), question_links=question_links, log_status=load_log_status(ctx)
     )
 
 

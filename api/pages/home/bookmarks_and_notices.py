@@ -58,10 +58,14 @@ def list_notices(ctx: SignedIn, cursor: str = "", new_after: float | None = None
     notices = ctx.container.case_queries.list_notices(ctx.actor, ctx.now, cursor)
 
     # The stored title of a sitting or a decision does not tell it from others.
-    owner_chains = {notice.subject: get_ballot_owner_chain(notice.subject) for notice in notices.items}
-    chains_to_title = {
-        subject: owner for subject, owner in owner_chains.items() if owner.startswith(("sitting:", "decision:"))
+    owner_chains_by_chain = {notice.subject: get_ballot_owner_chain(notice.subject) for notice in notices.items}
+    titled_owners_by_chain = {
+        chain: owner_chain
+        for chain, owner_chain in owner_chains_by_chain.items()
+        if owner_chain.startswith(("sitting:", "decision:"))
     }
-    titles = CaseTitles(ctx, ctx.visibility, chains_to_title.values())
-    titles_by_subject = {subject: titles.format_case_title(owner) for subject, owner in chains_to_title.items()}
-    return ctx.render_page("notices.html", notices=notices, titles_by_chain=titles_by_subject, new_after=new_after)
+    titles = CaseTitles(ctx, ctx.visibility, titled_owners_by_chain.values())
+    titles_by_chain = {
+        chain: titles.format_case_title(owner_chain) for chain, owner_chain in titled_owners_by_chain.items()
+    }
+    return ctx.render_page("notices.html", notices=notices, titles_by_chain=titles_by_chain, new_after=new_after)

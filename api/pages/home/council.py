@@ -17,5 +17,5 @@ def render_council_home(ctx: PageContext) -> Response:
         "home/council.html",
         todos=list_user_todos(ctx),
         sittings=sittings,
-        about=sittings_by_chain,
+        sittings_by_chain=sittings_by_chain,
     )

@@ -45,7 +45,7 @@ def show_demo_front_page(ctx: AnyContext) -> Response:
     return _render_front_page(ctx)
 
 
-def _render_front_page(ctx: PageContext, fault: str = "") -> Response:
+def _render_front_page(ctx: PageContext, error_text: str = "") -> Response:
     tours = list(list_tours(ctx.container, ctx.now))
     return ctx.render_page(
         "demo.html",
@@ -54,7 +54,7 @@ def _render_front_page(ctx: PageContext, fault: str = "") -> Response:
         step_names=STEPS,
         open_tour=next((tour for tour in tours if not tour.is_over), None),
         last_tour=next((tour for tour in reversed(tours) if tour.case and tour.is_over), None),
-        error_text=fault,
+        error_text=error_text,
     )
 
 
@@ -70,8 +70,8 @@ async def continue_tour(bloc_id: str, ctx: AnyContext) -> Response:
     demonstration = _get_demonstration(ctx)
     if is_cross_site_form(ctx):
         return RedirectResponse("/demo", 303)
-    if fault := await run_in_threadpool(_perform_simulated_users_tasks, ctx.container, bloc_id):
-        return await run_in_threadpool(_render_front_page, ctx, fault)
+    if error_text := await run_in_threadpool(_perform_simulated_users_tasks, ctx.container, bloc_id):
+        return await run_in_threadpool(_render_front_page, ctx, error_text)
 
     step = await run_in_threadpool(_find_step, ctx.container, bloc_id)
     if not (step and step.login):
@@ -109,28 +109,28 @@ def _perform_simulated_users_tasks(container: Container, bloc_id: str) -> str:
             yield step.task
 
     progress = _load_tour(container, bloc_id)
-    if not (progress and (colleagues := progress.demonstration.colleagues)):
+    if not (progress and (simulated_users := progress.demonstration.colleagues)):
         return ""
-    return colleagues.perform_tasks(progress.tour.unit_id, AWARD_ID, progress.year, list_their_tasks())
+    return simulated_users.perform_tasks(progress.tour.unit_id, AWARD_ID, progress.year, list_their_tasks())
 
 
 @router.get("/demo/proposal")
 async def begin_sample_proposal(ctx: SignedIn) -> Response:
     """Save a complete draft proposal with sample papers, so that a demo visitor needs no files, and open it."""
-    colleagues = _get_demonstration(ctx).colleagues
-    progress = await run_in_threadpool(lambda: ctx.demo_tour)
-    if not (colleagues and progress and progress.round) or progress.case:
+    simulated_users = _get_demonstration(ctx).colleagues
+    tour_progress = await run_in_threadpool(lambda: ctx.demo_tour)
+    if not (simulated_users and tour_progress and tour_progress.round) or tour_progress.case:
         return RedirectResponse("/demo", 303)
-    unit_id = progress.tour.unit_id
+    unit_id = tour_progress.tour.unit_id
     if not ctx.actor.holds(Role.UNIT_OFFICER, unit_id, ctx.now):
         return RedirectResponse("/demo", 303)
 
-    candidature = Candidature(unit_id, AWARD_ID, progress.year)
+    candidature = Candidature(unit_id, AWARD_ID, tour_progress.year)
     rules = await run_in_threadpool(ctx.container.rulebooks.in_force, ctx.province_id)
-    paper_kinds = rules.select_rulebook_for_year(progress.year).award(AWARD_ID).papers(candidature.kind, "")
-    papers = [await _store_sample_paper(ctx, colleagues, candidature, kind) for kind in paper_kinds]
+    paper_kinds = rules.select_rulebook_for_year(tour_progress.year).award(AWARD_ID).papers(candidature.kind, "")
+    papers = [await _store_sample_paper(ctx, simulated_users, candidature, kind) for kind in paper_kinds]
 
-    url = build_draft_url(progress.round, candidature, DRAFT_ID)
+    url = build_draft_url(tour_progress.round, candidature, DRAFT_ID)
     field_values = (("summary", SUMMARY), ("draft_id", DRAFT_ID))
     draft = FormDraft(
         account_id=ctx.actor.account_id,
@@ -146,12 +146,14 @@ async def begin_sample_proposal(ctx: SignedIn) -> Response:
 
 
 async def _store_sample_paper(
-    ctx: PageContext, colleagues: Colleagues, candidature: Candidature, kind: str
+    ctx: PageContext, simulated_users: Colleagues, candidature: Candidature, paper_kind: str
 ) -> DocumentReference:
-    pdf = await run_in_threadpool(colleagues.render_paper, candidature.unit_id, kind, candidature.year, SUMMARY)
-    name = f"{ctx.container.paper_sources.get_vietnamese_label('paper', kind)} {candidature.year}.pdf"
-    upload = UploadFile(BytesIO(pdf), size=len(pdf), filename=name)
-    return await ctx.container.store_upload(upload, kind, ctx.actor.account_id, ctx.now)
+    pdf = await run_in_threadpool(
+        simulated_users.render_paper, candidature.unit_id, paper_kind, candidature.year, SUMMARY
+    )
+    file_name = f"{ctx.container.paper_sources.get_vietnamese_label('paper', paper_kind)} {candidature.year}.pdf"
+    upload = UploadFile(BytesIO(pdf), size=len(pdf), filename=file_name)
+    return await ctx.container.store_upload(upload, paper_kind, ctx.actor.account_id, ctx.now)
 
 
 @router.get("/demo/certificate")

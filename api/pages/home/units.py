@@ -30,9 +30,9 @@ from suyton.domain.round.ballot import has_missed_ballot
 from suyton.domain.round.procedure import RoundAct
 from suyton.domain.round.state import BlocRound, list_awaited_winners
 
-MOST_SHOWN = 40
-MOST_READ = 500
-HONOURS_SHOWN = 6
+MAX_CASE_ROWS = 40
+MAX_OPEN_CASES_LOADED = 500
+MAX_RESULTS_LISTED = 6
 MAX_SIMILAR_CASES_LISTED = 3
 
 
@@ -52,35 +52,42 @@ def render_unit_home(ctx: PageContext) -> Response:
     not_endorsed_filter = replace(unit_filter, stages=(NominationStage.NOT_ACCLAIMED,), year=ctx.year)
 
     rounds = list_own_open_rounds(ctx)
-    open_cases = _list_cases_of_units(ctx, replace(unit_filter, is_open=True), MOST_READ)
-    blocs = load_led_blocs(ctx, rounds)
-    missed_chains = _find_cases_that_missed_ballot(ctx, rounds, [case.id for case in open_cases if case.round_id])
-    todos_by_piece = _group_todos_to_show(ctx, blocs, missed_chains)
-    open_rounds = [round_ for round_ in rounds if has_award_left_to_propose(ctx, round_)]
+    open_cases = _list_cases_of_units(ctx, replace(unit_filter, is_open=True), MAX_OPEN_CASES_LOADED)
+    led_blocs = load_led_blocs(ctx, rounds)
+    chains_off_ballot = _find_cases_that_missed_ballot(ctx, rounds, [case.id for case in open_cases if case.round_id])
+    todos_by_task_key = _group_todos_to_show(ctx, led_blocs, chains_off_ballot)
+    rounds_taking_proposals = [round_ for round_ in rounds if has_award_left_to_propose(ctx, round_)]
     case_rows = _collapse_similar_cases(open_cases)
+
+    honoured_cases = _list_cases_of_units(ctx, honoured_filter, MAX_RESULTS_LISTED)
+    unendorsed_cases = _list_cases_of_units(ctx, not_endorsed_filter, MAX_RESULTS_LISTED)
+    listed_cases = [*(case for case, _ in case_rows[:MAX_CASE_ROWS]), *unendorsed_cases, *honoured_cases]
 
     return ctx.render_page(
         "home/unit.html",
-        units=unit_ids,
-        todos=[todos[0] for todos in todos_by_piece.values()],
-        together=Counter({piece: len(todos) for piece, todos in todos_by_piece.items()}),
-        blocs=blocs,
+        unit_ids=unit_ids,
+        todos=[todos[0] for todos in todos_by_task_key.values()],
+        case_counts_by_task_key=Counter({task_key: len(todos) for task_key, todos in todos_by_task_key.items()}),
+        led_blocs=led_blocs,
         sittings=list_sittings_of_member(ctx),
         drafts=_list_named_drafts(ctx),
-        missed=missed_chains,
+        chains_off_ballot=chains_off_ballot,
         ids_in_review=find_ids_with_draft_in_review(ctx.container.case_queries, (case for case, _ in case_rows)),
         open_round_ids={round_.id for round_ in rounds},
-        open_rounds=open_rounds,
-        invited=_map_invited_awards(rounds),
-        won=_map_awards_won_without_dossier(rounds),
-        addresses=_map_report_urls(blocs),
-        cases=case_rows[:MOST_SHOWN],
-        has_more=len(case_rows) > MOST_SHOWN or len(open_cases) == MOST_READ,
-        sent={round_.id: _count_sent_nominations(ctx, round_, unit_ids) for round_ in open_rounds},
-        honours=_list_cases_of_units(ctx, honoured_filter, HONOURS_SHOWN),
-        not_endorsed=_list_cases_of_units(ctx, not_endorsed_filter, HONOURS_SHOWN),
-        stations=[*OPEN_STATIONS, "honoured"],
-        step_of=_map_stages_to_step_numbers(),
+        open_rounds=rounds_taking_proposals,
+        invited_award_ids=_map_invited_awards(rounds),
+        won_award_ids=_map_awards_won_without_dossier(rounds),
+        task_urls=_map_report_urls(led_blocs),
+        case_rows=case_rows[:MAX_CASE_ROWS],
+        has_more_cases=len(case_rows) > MAX_CASE_ROWS or len(open_cases) == MAX_OPEN_CASES_LOADED,
+        sent_counts_by_round_id={
+            round_.id: _count_sent_nominations(ctx, round_, unit_ids) for round_ in rounds_taking_proposals
+        },
+        honoured_cases=honoured_cases,
+        unendorsed_cases=unendorsed_cases,
+        deeds_by_case_id=ctx.find_deeds(case.id for case in listed_cases),
+        step_count=len(OPEN_STATIONS) + 1,  # the last step is the award
+        step_indexes_by_stage=_map_stages_to_step_numbers(),
     )
 
 
@@ -90,14 +97,16 @@ def _list_cases_of_units(ctx: PageContext, filters: NominationFilter, limit: int
     return ctx.container.case_queries.list_nomination_rows(filters, limit=limit).items
 
 
-def _group_todos_to_show(ctx: PageContext, blocs: LedBlocs, missed_chains: set[str]) -> dict[object, tuple[Todo, ...]]:
-    """Group the user's tasks by piece of work."""
-    next_step_keys = {(step.chain or round_.chain, step.act) for round_, step in blocs.next_steps if step}
+def _group_todos_to_show(
+    ctx: PageContext, led_blocs: LedBlocs, chains_off_ballot: set[str]
+) -> dict[object, tuple[Todo, ...]]:
+    """Group the user's tasks by `Task.piece`, the key of one piece of work. `Task.subject` is the case's chain."""
+    next_step_keys = {(step.chain or round_.chain, step.act) for round_, step in led_blocs.next_steps if step}
     todos = []
     for todo in list_user_todos(ctx):
         if (todo.task.subject, todo.task.act) in next_step_keys:
             continue  # a round's next step stands for its task
-        if todo.task.subject in missed_chains:
+        if todo.task.subject in chains_off_ballot:
             continue  # mending a dossier no longer helps once the bloc votes without it
         todos.append(todo)
     return group_by(todos, lambda todo: todo.task.piece)
@@ -116,11 +125,12 @@ def _map_invited_awards(rounds: Sequence[BlocRound]) -> dict[tuple[str, str], st
     return award_ids
 
 
-def _map_report_urls(blocs: LedBlocs) -> dict[tuple[str, str], str]:
+def _map_report_urls(led_blocs: LedBlocs) -> dict[tuple[str, str], str]:
+    """Map a round's chain and the act of reporting to the URL that opens its form."""
     # These rounds' pages open with the ballot, so the report's task has to ask for its form.
     return {
         (round_.chain, RoundAct.REPORT.value): f"/rounds/{round_.id}?report=1#report_round"
-        for round_, step in blocs.next_steps
+        for round_, step in led_blocs.next_steps
         if step and step.act == FRESH_BALLOT_ACT
     }
 
@@ -135,8 +145,8 @@ def _map_stages_to_step_numbers() -> dict[NominationStage, int]:
 
 def _count_sent_nominations(ctx: PageContext, round_: BlocRound, unit_ids: tuple[str, ...]) -> int:
     filters = NominationFilter(round_id=round_.id, unit_ids=unit_ids, visible_to=ctx.visibility)
-    counts = ctx.container.case_queries.count_cases_by_facet(filters, Facet.STAGE)
-    return sum(count for stage, count in counts.items() if stage != NominationStage.WITHDRAWN)
+    counts_by_stage = ctx.container.case_queries.count_cases_by_facet(filters, Facet.STAGE)
+    return sum(count for stage, count in counts_by_stage.items() if stage != NominationStage.WITHDRAWN)
 
 
 def _name_draft(ctx: PageContext, draft: FormDraft) -> str:
@@ -157,9 +167,10 @@ def _collapse_similar_cases(cases: Sequence[CaseIndexRow]) -> list[tuple[CaseInd
     return rows
 
 
-def _find_cases_that_missed_ballot(ctx: PageContext, rounds: Sequence[BlocRound], ids: Sequence[str]) -> set[str]:
+def _find_cases_that_missed_ballot(ctx: PageContext, rounds: Sequence[BlocRound], case_ids: Sequence[str]) -> set[str]:
+    """Return the chains of the cases that their bloc's ballot did not list."""
     rounds_by_id = {round_.id: round_ for round_ in rounds}
-    cases = ctx.container.case_queries.find_nominations_by_id(ids).values() if ids else ()
+    cases = ctx.container.case_queries.find_nominations_by_id(case_ids).values() if case_ids else ()
     return {
         case.chain
         for case in cases

@@ -32,13 +32,18 @@ class LedBlocs:
     unopened: list[tuple[str, int, RoundAct]]
     """The bloc's id, the year and the opening act of each year that has no round."""
 
+    @property
+    def starts_with_button(self) -> bool:
+        """Whether the first round has a next step, or a year has to be opened."""
+        return any(step for _, step in self.next_steps[:1]) or bool(self.unopened)
+
 
 def load_led_blocs(ctx: PageContext, own_rounds: Sequence[BlocRound]) -> LedBlocs:
-    rounds = [round_ for round_ in own_rounds if _is_round_leader(ctx, round_)]
+    led_rounds = [round_ for round_ in own_rounds if _is_round_leader(ctx, round_)]
     unopened_years = _list_led_blocs_without_round(ctx)
     return LedBlocs(
-        next_steps=[(round_, find_next_step(ctx, round_)) for round_ in rounds],
-        notes_by_round_id={round_.id: describe_missing_scores(ctx, round_) for round_ in rounds},
+        next_steps=[(round_, find_next_step(ctx, round_)) for round_ in led_rounds],
+        notes_by_round_id={round_.id: describe_missing_scores(ctx, round_) for round_ in led_rounds},
         unopened=[(bloc_id, year, _choose_opening_act(ctx, year)) for bloc_id, year in unopened_years],
     )
 
@@ -51,7 +56,10 @@ def list_own_open_rounds(ctx: PageContext) -> list[BlocRound]:
 
 
 def _list_led_blocs_without_round(ctx: PageContext) -> list[tuple[str, int]]:
-    """List the (bloc id, working year) pairs that the user leads and that have no round yet."""
+    """List the (bloc id, working year) pairs that the user leads and that have no round yet.
+
+    A bloc leader's scope id is `<bloc id>/<year>`.
+    """
     scope_ids: set[str] = set()
     for role in BLOC_ROLES:
         scope_ids.update(ctx.actor.scopes(role, ctx.now))

@@ -11,10 +11,10 @@ from api.pages.base.act_forms import (
     list_recent_reasons,
 )
 from api.pages.base.context import PageContext
-from api.pages.nominations.shared_record import describe_other_uses
+from api.pages.nominations.other_record_uses import describe_other_uses
 from api.pages.nominations.view import NominationView
 from suyton.domain.authority import Role
-from suyton.domain.nomination import requests as of_nomination
+from suyton.domain.nomination import requests as nomination_requests
 from suyton.domain.nomination.incidents import CHOSEN_HOLD_CAUSES, HoldCause
 from suyton.domain.nomination.procedure import LISTED_STAGES, NominationStage
 from suyton.domain.nomination.state import Nomination, get_complaint_answerer_role
@@ -28,59 +28,61 @@ def _build_appraisal_form_options(
     ctx: PageContext, case: NominationView, suggested_remarks: tuple[str, ...]
 ) -> FormOptions:
     """Build the appraisal form's options. If conditions are unproven, the remark is required and has no default."""
-    papers = [FileField("appraisal", is_rare=True)]
+    file_fields = [FileField("appraisal", is_rare=True)]
     if case.eligibility and case.eligibility.answer is Answer.NOT_ELIGIBLE:
-        return FormOptions(file_fields=papers, intro=[ctx.say("page.eligibility.unmet")])
+        return FormOptions(file_fields=file_fields, intro=[ctx.say("page.eligibility.unmet")])
     if case.eligibility is None or case.eligibility.answer is not Answer.CANNOT_TELL:
-        return FormOptions(file_fields=papers, phrases={"remark": suggested_remarks})
+        return FormOptions(file_fields=file_fields, phrases={"remark": suggested_remarks})
     if not case.has_unproven_conditions:  # only a namesake leaves the verdict open
-        return FormOptions(file_fields=papers, required={"remark": True})
-    if case.is_remark_up_to_ticks or case.rulebook.unproven is not Unproven.NOTE:
-        return FormOptions(file_fields=papers)
-    return FormOptions(file_fields=papers, intro=[ctx.say("page.eligibility.open")], required={"remark": True})
+        return FormOptions(file_fields=file_fields, required={"remark": True})
+    if case.may_ticks_replace_remark or case.rulebook.unproven is not Unproven.NOTE:
+        return FormOptions(file_fields=file_fields)
+    return FormOptions(file_fields=file_fields, intro=[ctx.say("page.eligibility.open")], required={"remark": True})
 
 
 def build_act_form_options(
-    ctx: PageContext, case: NominationView, offered: Collection[type[Request[Nomination]]]
+    ctx: PageContext, case: NominationView, offered_requests: Collection[type[Request[Nomination]]]
 ) -> FormOptionsByRequest:
     say = ctx.say
     nomination = case.nomination
-    money_due = nomination.recovery.money_left_vnd if nomination.recovery else None
-    required_kinds = case.award_rule.papers(nomination.kind, nomination.ground_id)
+    money_due_vnd = nomination.recovery.money_left_vnd if nomination.recovery else None
+    required_paper_kinds = case.award_rule.papers(nomination.kind, nomination.ground_id)
 
     def list_reasons_if_offered(request_class: type[Request[Nomination]]) -> tuple[str, ...]:
-        return list_recent_reasons(ctx, request_class) if request_class in offered else ()
+        return list_recent_reasons(ctx, request_class) if request_class in offered_requests else ()
 
     return {
-        of_nomination.PassAppraisal: _build_appraisal_form_options(
-            ctx, case, list_reasons_if_offered(of_nomination.PassAppraisal)
+        nomination_requests.PassAppraisal: _build_appraisal_form_options(
+            ctx, case, list_reasons_if_offered(nomination_requests.PassAppraisal)
         ),
-        of_nomination.Resubmit: _build_resubmission_form_options(case, required_kinds),
-        of_nomination.RecordUnitDecision: FormOptions(
+        nomination_requests.Resubmit: _build_resubmission_form_options(case, required_paper_kinds),
+        nomination_requests.RecordUnitDecision: FormOptions(
             file_fields=[FileField("award_decision")],
-            intro=_list_move_warnings(ctx, nomination) if of_nomination.RecordUnitDecision in offered else [],
+            intro=_list_move_warnings(ctx, nomination)
+            if nomination_requests.RecordUnitDecision in offered_requests
+            else [],
         ),
-        of_nomination.ReturnForSupplement: FormOptions(
-            {"to_bring": ctx.build_select_options("paper", dict.fromkeys((*required_kinds, "confirmation")))},
+        nomination_requests.ReturnForSupplement: FormOptions(
+            {"to_bring": ctx.build_select_options("paper", dict.fromkeys((*required_paper_kinds, "confirmation")))},
             required={"reason": False},
-            phrases={"reason": list_reasons_if_offered(of_nomination.ReturnForSupplement)},
+            phrases={"reason": list_reasons_if_offered(nomination_requests.ReturnForSupplement)},
             takes_more=["to_bring"],
             intro=_list_return_warnings(ctx, nomination),
         ),
-        of_nomination.CorrectSpelling: _build_spelling_form_options(ctx, case, offered),
-        of_nomination.Refuse: FormOptions(required={"ground": True}, is_irreversible=True),
-        of_nomination.Complain: FormOptions(
+        nomination_requests.CorrectSpelling: _build_spelling_form_options(ctx, case, offered_requests),
+        nomination_requests.Refuse: FormOptions(required={"ground": True}, is_irreversible=True),
+        nomination_requests.Complain: FormOptions(
             intro=[say("page.incident.answered_by", role=get_complaint_answerer_role(nomination))]
         ),
-        of_nomination.AnnulPaperVote: FormOptions(is_irreversible=True),
-        of_nomination.Withdraw: FormOptions(
+        nomination_requests.AnnulPaperVote: FormOptions(is_irreversible=True),
+        nomination_requests.Withdraw: FormOptions(
             intro=[say("page.nomination.withdrawal_final")] if nomination.stage in LISTED_STAGES else [],
             is_irreversible=True,
         ),
         **_build_hold_form_options(ctx, nomination),
-        **_build_consultation_form_options(ctx, nomination, offered),
-        of_nomination.RecordRecovery: FormOptions(
-            intro=[] if money_due is None else [say("page.incident.money_due", due=money_due)]
+        **_build_consultation_form_options(ctx, nomination, offered_requests),
+        nomination_requests.RecordRecovery: FormOptions(
+            intro=[] if money_due_vnd is None else [say("page.incident.money_due", due=money_due_vnd)]
         ),
     }
 
@@ -93,21 +95,21 @@ def _list_return_warnings(ctx: PageContext, nomination: Nomination) -> list[str]
     if not nomination.rests_on_council_vote:
         return []
     warnings = [ctx.say("page.spelling.vote_lost")]
-    if of_nomination.CorrectSpelling.is_called_for(nomination):
+    if nomination_requests.CorrectSpelling.is_called_for(nomination):
         warnings.append(ctx.say("page.spelling.instead_of_return"))
     return warnings
 
 
-def _build_resubmission_form_options(case: NominationView, required_kinds: Sequence[str]) -> FormOptions:
+def _build_resubmission_form_options(case: NominationView, required_paper_kinds: Sequence[str]) -> FormOptions:
     nomination = case.nomination
-    sent_kinds = [paper.kind for paper in case.dossier.sent_by_unit]
+    sent_paper_kinds = [paper.kind for paper in case.dossier.sent_by_unit]
     file_fields = []
-    for kind in dict.fromkeys((*nomination.to_bring, *required_kinds, *sent_kinds)):
-        if kind in nomination.to_bring:
-            file_fields.append(FileField(kind, is_required=True))
+    for paper_kind in dict.fromkeys((*nomination.to_bring, *required_paper_kinds, *sent_paper_kinds)):
+        if paper_kind in nomination.to_bring:
+            file_fields.append(FileField(paper_kind, is_required=True))
         else:
-            file_names = [paper.name for paper in case.dossier.current if paper.kind == kind]
-            file_fields.append(FileField(kind, stored_name=", ".join(file_names)))
+            file_names = [paper.name for paper in case.dossier.current if paper.kind == paper_kind]
+            file_fields.append(FileField(paper_kind, stored_name=", ".join(file_names)))
 
     particulars = nomination.particulars
     is_person = nomination.subject_kind is SubjectKind.INDIVIDUAL
@@ -126,7 +128,7 @@ def _build_resubmission_form_options(case: NominationView, required_kinds: Seque
 
 
 def _build_spelling_form_options(
-    ctx: PageContext, case: NominationView, offered: Collection[type[Request[Nomination]]]
+    ctx: PageContext, case: NominationView, offered_requests: Collection[type[Request[Nomination]]]
 ) -> FormOptions:
     nomination = case.nomination
     particulars = nomination.particulars
@@ -140,7 +142,9 @@ def _build_spelling_form_options(
             "printed_details": particulars.printed_details,
         },
         hidden=() if is_person else ("honorific", "post"),
-        intro=list(_introduce_spelling_form(ctx, case)) if of_nomination.CorrectSpelling in offered else [],
+        intro=list(_introduce_spelling_form(ctx, case))
+        if nomination_requests.CorrectSpelling in offered_requests
+        else [],
     )
 
 
@@ -153,8 +157,8 @@ def _introduce_spelling_form(ctx: PageContext, case: NominationView) -> Iterator
         yield ctx.say("page.spelling.restore", name=nomination.subject_name)
 
     yield ctx.say("page.spelling.limits")
-    if items := describe_other_uses(ctx, nomination, case.nominee_facts):
-        yield ctx.say("page.spelling.shared_record", items=items)
+    if other_uses := describe_other_uses(ctx, nomination, case.nominee_facts):
+        yield ctx.say("page.spelling.shared_record", items=other_uses)
 
 
 def _build_hold_form_options(ctx: PageContext, nomination: Nomination) -> FormOptionsByRequest:
@@ -165,12 +169,12 @@ def _build_hold_form_options(ctx: PageContext, nomination: Nomination) -> FormOp
     ]
     is_in_draft = nomination.stage is NominationStage.IN_SIGNING
     return {
-        of_nomination.OpenHold: FormOptions(
+        nomination_requests.OpenHold: FormOptions(
             {"cause": ctx.build_select_options("hold_cause", causes)},
             intro=[ctx.say("page.nomination.hold_leaves_draft")] if is_in_draft else [],
             is_irreversible=True,
         ),
-        of_nomination.CloseHold: FormOptions({"hold_id": hold_options}),
+        nomination_requests.CloseHold: FormOptions({"hold_id": hold_options}),
     }
 
 
@@ -179,29 +183,38 @@ def _build_consultation_form_options(
 ) -> FormOptionsByRequest:
     consultations = nomination.open_consultations
     standing_body_id = nomination.standing_body_id
-    required_ids = {consultation.id for consultation in consultations if consultation.is_required}
-    answerable_ids = {
+    required_consultation_ids = {consultation.id for consultation in consultations if consultation.is_required}
+    answerable_consultation_ids = {
         consultation.id
         for consultation in consultations
         if ctx.actor.holds(Role.AGENCY_OFFICER, consultation.agency_id, ctx.now)
         or (consultation.is_on_paper and ctx.actor.holds(Role.STANDING_OFFICER, standing_body_id, ctx.now))
     }
 
-    answers = ("yes", ctx.get_label("agency_answer", "positive")), ("no", ctx.get_label("agency_answer", "negative"))
-    agencies = list_consultable_agencies(ctx, nomination.unit_id) if of_nomination.Consult in offered_requests else ()
+    answer_options = (
+        ("yes", ctx.get_label("agency_answer", "positive")),
+        ("no", ctx.get_label("agency_answer", "negative")),
+    )
+    agency_options = (
+        list_consultable_agencies(ctx, nomination.unit_id) if nomination_requests.Consult in offered_requests else ()
+    )
     return {
-        of_nomination.Consult: FormOptions({"agency_id": agencies}, takes_more=["agency_id"]),
-        of_nomination.AnswerConsultation: FormOptions(
+        nomination_requests.Consult: FormOptions({"agency_id": agency_options}, takes_more=["agency_id"]),
+        nomination_requests.AnswerConsultation: FormOptions(
             {
                 "consultation_id": [
                     (consultation.id, consultation.label)
                     for consultation in consultations
-                    if consultation.id in answerable_ids
+                    if consultation.id in answerable_consultation_ids
                 ],
-                "agrees": answers,
+                "agrees": answer_options,
             },
             file_fields=[
-                FileField("agency_answer", is_required=bool(answerable_ids) and answerable_ids <= required_ids)
+                FileField(
+                    "agency_answer",
+                    is_required=bool(answerable_consultation_ids)
+                    and answerable_consultation_ids <= required_consultation_ids,
+                )
             ],
         ),
     }

@@ -37,6 +37,7 @@ router = APIRouter(route_class=SnapshotRoute)
 
 @router.get("/nominations")
 def list_nominations(ctx: SignedIn, cursor: str = "") -> Response:
+    """List the nominations that match the query parameters; a year's or a period's honours also show their prizes."""
     params = ctx.query_params
     queries = ctx.container.case_queries
     filters = ctx.parse_nomination_filter(params)
@@ -44,23 +45,22 @@ def list_nominations(ctx: SignedIn, cursor: str = "") -> Response:
     ctx.past_day = filters.as_of
 
     counts_by_award = queries.count_cases_by_facet(filters, Facet.AWARD)
-    cases = _load_nomination_page(ctx, filters, order, cursor, PAGE_SIZE)
-    case_ids = tuple(case.id for case in cases.items)
-    shows_prizes = (
-        bool(case_ids and (filters.year or filters.decided_between)) and filters.stages == STAGES_BY_STATION["honoured"]
-    )
+    case_rows = _load_nomination_page(ctx, filters, order, cursor, PAGE_SIZE)
+    case_ids = tuple(case.id for case in case_rows.items)
+    is_one_period = bool(filters.year or filters.decided_between)
+    shows_prizes = bool(case_ids) and is_one_period and filters.stages == STAGES_BY_STATION["honoured"]
     return ctx.render_page(
         "nomination/list.html",
-        prizes=queries.map_prizes(replace(filters, ids=case_ids)) if shows_prizes else {},
-        prize_total=queries.sum_prizes(filters) if shows_prizes else 0,
-        cases=cases,
-        total=counts_by_award.get(filters.award_id, 0) if filters.award_id else sum(counts_by_award.values()),
-        years=[(year, str(year)) for year in reversed(queries.get_visible_year_range(ctx.visibility))],
-        asked=list(_list_active_filters(ctx, params)),
+        prizes_by_case_id=queries.map_prizes(replace(filters, ids=case_ids)) if shows_prizes else {},
+        total_prize_vnd=queries.sum_prizes(filters) if shows_prizes else 0,
+        page=case_rows,
+        case_count=counts_by_award.get(filters.award_id, 0) if filters.award_id else sum(counts_by_award.values()),
+        year_options=[(year, str(year)) for year in reversed(queries.get_visible_year_range(ctx.visibility))],
+        active_filters=list(_list_active_filters(ctx, params)),
         stages=[stage for stage in NominationStage if stage is not NominationStage.NEW],
         order=order,
         ticked=params.getlist("nomination_id"),
-        acts=() if ctx.past_day else list_allowed_bulk_acts(ctx),
+        bulk_acts=() if ctx.past_day else list_allowed_bulk_acts(ctx),
     )
 
 
@@ -97,7 +97,7 @@ def _load_rows_urgent_first(
 
 def _list_active_filters(ctx: PageContext, params: QueryParams) -> Iterator[tuple[str, str, str]]:
     """Yield (name, value, label) for each active filter."""
-    formatters: Mapping[str, Callable[[str], str]] = {
+    formatters_by_param: Mapping[str, Callable[[str], str]] = {
         "text": "“{}”".format,
         "bloc_id": ctx.name_lookup.get_bloc_name,
         "unit_id": ctx.name_lookup.get_unit_name,
@@ -112,14 +112,17 @@ def _list_active_filters(ctx: PageContext, params: QueryParams) -> Iterator[tupl
         "decided": partial(_format_decision_period, ctx),
         "due": lambda month: ctx.say("page.list.due", month=month.removeprefix("-")),
     }
-    for name, format_value in formatters.items():
-        if params.get(name):
-            yield name, params[name], format_value(params[name])
+    for param, format_value in formatters_by_param.items():
+        if params.get(param):
+            yield param, params[param], format_value(params[param])
 
 
 def _format_decision_period(ctx: PageContext, text: str) -> str:
-    days = parse_period(text)
-    return ctx.say("page.list.decided", first=days[0], last=days[1]) if days else text
+    period = parse_period(text)
+    if not period:
+        return text
+    first_day, last_day = period
+    return ctx.say("page.list.decided", first=first_day, last=last_day)
 
 
 def format_yearly_table_cell_label(ctx: PageContext, cell: YearlyTableCell | None) -> str:
@@ -149,7 +152,7 @@ BULK_ACTS_AFTER_COUNCIL = ("answer_consultation", "invite_objections", "conclude
 def export_nominations(kind: FileKind, ctx: SignedIn) -> Response:
     filters = ctx.parse_nomination_filter(ctx.query_params)
     order = parse_sort_order(ctx.query_params, CaseOrder.NEWEST)
-    pages = iterate_pages(lambda cursor: _load_nomination_page(ctx, filters, order, cursor, 1000))
+    pages = iterate_pages(lambda cursor: _load_nomination_page(ctx, filters, order, cursor, limit=1000))
     rows = truncate_export(ctx, (row for page in pages for row in _build_export_rows(ctx, page)))
     return export_rows_as_file(ctx, kind, f"de-nghi-{filters.as_of or ctx.today:%Y-%m-%d}", EXPORT_COLUMNS, rows)
 
@@ -157,9 +160,9 @@ def export_nominations(kind: FileKind, ctx: SignedIn) -> Response:
 EXPORT_COLUMNS = ("honoured", "unit", "award", "year", "stage", "since", "until", "number", "achievement")
 
 
-def _build_export_rows(ctx: PageContext, cases: Sequence[CaseIndexRow]) -> list[tuple[Value, ...]]:
-    deeds = ctx.find_deeds(case.id for case in cases)
-    return [_build_export_row(ctx, case, deeds.get(case.id)) for case in cases]
+def _build_export_rows(ctx: PageContext, case_rows: Sequence[CaseIndexRow]) -> list[tuple[Value, ...]]:
+    deeds_by_case_id = ctx.find_deeds(case.id for case in case_rows)
+    return [_build_export_row(ctx, case, deeds_by_case_id.get(case.id)) for case in case_rows]
 
 
 def _build_export_row(ctx: PageContext, case: CaseIndexRow, deed: Deed | None) -> tuple[Value, ...]:

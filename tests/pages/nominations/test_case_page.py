@@ -138,7 +138,7 @@ async def test_a_unit_that_owes_a_self_score_is_not_shown_as_holding_the_case(vi
         scope_id="so-van-hoa",
         since=datetime.now(UTC),
     )
-    monkeypatch.setattr(NominationView, "own_tasks", [task])
+    monkeypatch.setattr(NominationView, "user_tasks", [task])
     await sign_in(visitor, "so-van-hoa")
     page = await visitor.get(f"/nominations/2023.vhxh.so-van-hoa.{MERIT}")
     assert (page.status_code, "chờ tôi xử lý" in page.text) == (200, False)  # "waiting for me"

@@ -11,10 +11,10 @@ from suyton.domain.record.record import Honour
 def describe_other_uses(ctx: PageContext, case: Nomination, record_facts: Iterable[RecordedFact]) -> str:
     """Describe the record's other nominations, and the awards that were entered on it without a nomination."""
     descriptions = []
-    for other in ctx.container.database.subject_records.list_other_nominations(case):
-        award = ctx.get_label("award_short", other.award_id)
-        stage = ctx.get_label("stage.office", other.stage)
-        descriptions.append(f"{other.year}, {award}, “{other.name_on_paper}” ({stage})")
+    for other_case in ctx.container.database.subject_records.list_other_nominations(case):
+        award_label = ctx.get_label("award_short", other_case.award_id)
+        stage_label = ctx.get_label("stage.office", other_case.stage)
+        descriptions.append(f"{other_case.year}, {award_label}, “{other_case.name_on_paper}” ({stage_label})")
 
     for fact in record_facts:
         honour = fact.content

@@ -32,13 +32,13 @@ def list_name_suggestions(ctx: PageContext, unit_id: str, year: int) -> list[tup
 
 
 def find_picked_record(
-    ctx: PageContext, unit_id: str, year: int, text: str, kind: SubjectKind | None
+    ctx: PageContext, unit_id: str, year: int, submitted_text: str, kind: SubjectKind | None
 ) -> Subject | None:
     """Find the only suggestion with this text and, if a kind is given, of that kind."""
     records = [
         record
         for suggested_text, record in list_name_suggestions(ctx, unit_id, year)
-        if is_same_name(suggested_text, text) and kind in {None, record.kind}
+        if is_same_name(suggested_text, submitted_text) and kind in {None, record.kind}
     ]
     return records[0] if len(records) == 1 else None
 
@@ -50,19 +50,23 @@ def fill_in_returning_nominee(ctx: PageContext, form: Form, unit_id: str, award_
 
     candidature = parse_candidature(ctx, form, None, unit_id, award_id)
     records_by_id = {record.id: record for record in ctx.container.database.subject_records.subjects_of(unit_id)}
-    former_record = records_by_id.get(form.get_text(FILLED_FROM))
-    if former_record and _still_means(form, former_record) and not _contradicts(candidature, former_record):
-        return form.with_values({"same_as": former_record.id})
+    filled_from_record = records_by_id.get(form.get_text(FILLED_FROM))
+    if (
+        filled_from_record
+        and _still_means(form, filled_from_record)
+        and not _contradicts(candidature, filled_from_record)
+    ):
+        return form.with_values({"same_as": filled_from_record.id})
 
-    if former_record:
-        form = _clear_unedited_details(form, _load_details(ctx, former_record))
+    if filled_from_record:
+        form = _clear_unedited_details(form, _load_details(ctx, filled_from_record))
     form = _answer_who_is_meant(ctx, form, candidature)
     record = records_by_id.get(parse_candidature(ctx, form, None, unit_id, award_id).subject_id)
     if record is None:
         return form.with_values({FILLED_FROM: ""})
 
-    defaults = {field: value for field, value in _load_details(ctx, record).items() if not form.get_text(field)}
-    return form.with_values({**defaults, "same_as": record.id, FILLED_FROM: record.id})
+    default_values = {field: value for field, value in _load_details(ctx, record).items() if not form.get_text(field)}
+    return form.with_values({**default_values, "same_as": record.id, FILLED_FROM: record.id})
 
 
 def _still_means(form: Form, record: Subject) -> bool:
@@ -85,22 +89,26 @@ def _clear_unedited_details(form: Form, details: Mapping[str, str]) -> Form:
 
 def _answer_who_is_meant(ctx: PageContext, form: Form, candidature: Candidature) -> Form:
     """Take a pick from the list as the answer, unless the user has answered or has described somebody else."""
-    name = form.get_text("subject_name")
-    record = find_picked_record(ctx, candidature.unit_id, candidature.year, name, candidature.subject_kind)
-    is_picked_namesake = record is not None and not is_same_name(record.name, name)
-    if record and is_picked_namesake:
-        form = form.with_values({"subject_name": record.name})
+    submitted_name = form.get_text("subject_name")
+    picked_record = find_picked_record(
+        ctx, candidature.unit_id, candidature.year, submitted_name, candidature.subject_kind
+    )
+    is_picked_namesake = picked_record is not None and not is_same_name(picked_record.name, submitted_name)
+    if picked_record and is_picked_namesake:
+        form = form.with_values({"subject_name": picked_record.name})
 
-    match = match_nominee(ctx, None, candidature, form.get_fields_with_prefix(""))
+    nominee_match = match_nominee(ctx, None, candidature, form.get_fields_with_prefix(""))
     if form.get_text("is_somebody_else"):
-        return form.with_values({"same_as": match.as_new.subject_id})
-    if record is None:
+        return form.with_values({"same_as": nominee_match.as_new.subject_id})
+    if picked_record is None:
         return form
 
-    is_unanswered = match.apply_answer(form.get_text("same_as")) is None
-    may_be_meant = is_unanswered and record.id in {candidate.id for candidate in match.matches}
-    if is_picked_namesake or (may_be_meant and not _has_other_post_or_workplace(form, _load_details(ctx, record))):
-        return form.with_values({"same_as": record.id})
+    is_unanswered = nominee_match.apply_answer(form.get_text("same_as")) is None
+    may_be_meant = is_unanswered and picked_record.id in {candidate.id for candidate in nominee_match.matches}
+    if is_picked_namesake or (
+        may_be_meant and not _has_other_post_or_workplace(form, _load_details(ctx, picked_record))
+    ):
+        return form.with_values({"same_as": picked_record.id})
     return form
 
 
