@@ -12,42 +12,22 @@ from api.pages.base.act_parsing import parse_case_opening_request
 from api.pages.base.context import PageContext
 from api.pages.base.dependencies import SignedIn
 from api.pages.base.form_handling import form_route
-from api.pages.base.form_parsing import (
-    ConfirmationNeeded,
-    Form,
-    FormError,
-    Review,
-    check_not_all_caps,
-)
+from api.pages.base.form_parsing import ConfirmationNeeded, Form, FormError, Review, check_not_all_caps
 from api.pages.base.receipts import AnyReceipt
 from api.pages.base.review_step import require_review_confirmed
 from api.pages.decisions.decisions import show_decision
-from api.pages.decisions.drafting import (
-    list_draft_warning_rows,
-    list_reviewing_body_rows,
-    read_decision_title,
-)
-from api.pages.decisions.forms import (
-    can_correct_or_cancel,
-    list_decision_signers,
-)
+from api.pages.decisions.drafting import list_draft_warning_rows, list_reviewing_body_rows, read_decision_title
+from api.pages.decisions.forms import can_correct_or_cancel, list_decision_signers
 from api.pages.decisions.recipient_labels import build_recipient_labels
 from api.pages.nominations.other_record_uses import describe_other_uses
-from api.services.papers.decisions import (
-    apply_later_amendments,
-)
+from api.services.papers.decisions import apply_later_amendments
 from api.services.queries.confirmable_facts import load_record_facts
 from api.services.queries.history_search import matches_search_query
 from api.web.routing import SnapshotRoute
 from suyton.domain.case_creation import Cancellation, Correction
 from suyton.domain.decision import requests as of_decision
 from suyton.domain.decision.corrections import describe_correction
-from suyton.domain.decision.state import (
-    NO_CORRECTIONS,
-    CorrectedDetails,
-    DecisionKind,
-    ErasableDetail,
-)
+from suyton.domain.decision.state import NO_CORRECTIONS, CorrectedDetails, DecisionKind, ErasableDetail
 from suyton.domain.rules.award_rules import NON_UNIT_SUBJECT_KINDS
 from suyton.papers.decision import format_correction_title
 

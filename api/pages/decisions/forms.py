@@ -2,24 +2,13 @@
 
 from api.pages.base.act_forms import ActForm, FileField, FormOptions, FormOptionsByRequest, build_fillable_act_forms
 from api.pages.base.context import PageContext
-from api.pages.decisions.drafting import (
-    SignerChoices,
-    list_provinces_user_may_draft_in,
-    list_ready_and_barred_signers,
-)
-from api.pages.decisions.paper_entries import (
-    build_paper_entry_options_by_request,
-)
+from api.pages.decisions.drafting import SignerChoices, list_provinces_user_may_draft_in, list_ready_and_barred_signers
+from api.pages.decisions.paper_entries import build_paper_entry_options_by_request
 from api.pages.decisions.recipient_labels import build_recipient_labels
-from api.services.papers.decisions import (
-    get_decision_rulebook,
-)
+from api.services.papers.decisions import get_decision_rulebook
 from suyton.domain.decision import requests as of_decision
 from suyton.domain.decision.procedure import DecisionStage
-from suyton.domain.decision.state import (
-    Decision,
-    DecisionKind,
-)
+from suyton.domain.decision.state import Decision, DecisionKind
 from suyton.domain.rules.rulebook import AwardRule
 from suyton.domain.units.organisation import Province
 from suyton.papers.decision import format_cancellation_title

@@ -4,23 +4,14 @@ from typing import Any
 from urllib.parse import quote
 
 from api.pages.base.context import PageContext
-from api.pages.decisions.drafting import (
-    list_provinces_user_may_draft_in,
-)
-from api.pages.decisions.paper_entries import (
-    build_scan_preview,
-)
+from api.pages.decisions.drafting import list_provinces_user_may_draft_in
+from api.pages.decisions.paper_entries import build_scan_preview
 from api.services.files import open_decision_pdf
-from api.services.papers.decisions import (
-    DecisionPaper,
-    render_decision_pdf,
-)
+from api.services.papers.decisions import DecisionPaper, render_decision_pdf
 from api.services.papers.previews import build_inline_preview, build_paper_preview
 from suyton.adapters.documents.uploads.previews import PREVIEWABLE_MEDIA_TYPES
 from suyton.domain.decision.issuing import PaperStage, map_files_by_stage
-from suyton.domain.decision.state import (
-    Decision,
-)
+from suyton.domain.decision.state import Decision
 from suyton.domain.errors import DomainError, NotAScan
 
 
@@ -45,11 +36,8 @@ def build_decision_preview(ctx: PageContext, decision: Decision) -> dict[str, An
         if decision.scan:
             if decision.scan.media_type not in PREVIEWABLE_MEDIA_TYPES:
                 raise NotAScan(name=decision.scan.name)
-            return context | {
-                "preview": build_scan_preview(
-                    ctx, decision.scan, f"/papers/{decision.scan.sha256}" if ctx.past_day else f"{papers_url}/issued"
-                )
-            }
+            scan_url = f"/papers/{decision.scan.sha256}" if ctx.past_day else f"{papers_url}/issued"
+            return context | {"preview": build_scan_preview(ctx, decision.scan, scan_url)}
         if stored_stages:
             content = read_stored_decision_pdf(ctx, decision.id, stored_stages[-1])
             if ctx.past_day:
@@ -59,10 +47,11 @@ def build_decision_preview(ctx: PageContext, decision: Decision) -> dict[str, An
             return context | {"preview_error": ctx.say("page.past.no_paper")}
         draft_pdf = render_decision_pdf(ctx.container.paper_sources, decision.id, DecisionPaper.DRAFT, ctx.reader)
         office = ctx.container.paper_sources.issuing_offices(decision.province_id)
+        may_draft = bool(list_provinces_user_may_draft_in(ctx))
+        are_bases_confirmed = all(basis.confirmed for basis in office.list_legal_bases_in_force(ctx.today))
         return context | {
             "preview": build_paper_preview(draft_pdf.content, f"{papers_url}/drawn/draft"),
-            "has_unconfirmed_legal_basis": bool(list_provinces_user_may_draft_in(ctx))
-            and not all(basis.confirmed for basis in office.list_legal_bases_in_force(ctx.today)),
+            "has_unconfirmed_legal_basis": may_draft and not are_bases_confirmed,
         }
     except DomainError as error:
         return context | {"preview_error": ctx.format_domain_error(error)}

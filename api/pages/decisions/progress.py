@@ -6,9 +6,7 @@ from api.pages.base.case_page import ProgressStep, StepStatus, build_progress_st
 from api.pages.base.context import PageContext
 from suyton.domain.calendar import start_of_day
 from suyton.domain.decision.procedure import ENDED_EARLY_STAGES, DecisionStage
-from suyton.domain.decision.state import (
-    Decision,
-)
+from suyton.domain.decision.state import Decision
 
 _PROGRESS_STAGES = (DecisionStage.IN_SIGNING, DecisionStage.SIGNED, DecisionStage.NUMBERED, DecisionStage.ISSUED)
 

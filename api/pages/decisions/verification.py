@@ -18,12 +18,7 @@ from api.services.texts.finding_text import format_refusal_facts
 from api.web.auth.identity import get_client_ip
 from api.web.middleware.body_limit import accepts_uploads
 from api.web.routing import SnapshotRoute
-from suyton.domain.decision.issuing import (
-    PaperStage,
-    PaperStanding,
-    format_lookup_code,
-    parse_lookup_code,
-)
+from suyton.domain.decision.issuing import PaperStage, PaperStanding, format_lookup_code, parse_lookup_code
 from suyton.domain.errors import DomainError
 
 router = APIRouter(route_class=SnapshotRoute)
@@ -96,7 +91,7 @@ def _render_verification_page(
     checked_file: CheckedFile | None = None,
     file_name: str | None = "",
 ) -> Response:
-    """Render the public check of a decision, by a ``lookup_code`` lookup code or a ``checked_file`` file.
+    """Render the public check of a decision, by a typed lookup code or by an uploaded file.
 
     ``paper_status`` is the current status of the decision that was found, if any.
     """

@@ -6,16 +6,11 @@ from dataclasses import dataclass, replace
 from api.pages.base.context import PageContext
 from api.pages.base.grouping import group_by
 from api.pages.rounds.roles import find_case_rulebook
-from suyton.domain.ballot.ballot import (
-    Candidate,
-)
+from suyton.domain.ballot.ballot import Candidate
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.round import score_table
-from suyton.domain.round.ballot import (
-    SlateExclusion,
-    find_ballot_exclusion_reason,
-)
+from suyton.domain.round.ballot import SlateExclusion, find_ballot_exclusion_reason
 from suyton.domain.round.procedure import RoundStage
 from suyton.domain.round.score_table import ScoreLine
 from suyton.domain.round.state import (

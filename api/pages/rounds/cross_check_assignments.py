@@ -11,9 +11,7 @@ from api.pages.rounds import rounds
 from api.web.routing import SnapshotRoute
 from suyton.domain.round.procedure import RoundAct
 from suyton.domain.round.requests import AssignChecks, suggest_cross_checkers
-from suyton.domain.round.score_table import (
-    Check,
-)
+from suyton.domain.round.score_table import Check
 
 router = APIRouter(prefix="/rounds/{round_id}", route_class=SnapshotRoute)
 

@@ -19,9 +19,7 @@ from suyton.domain.round.scores import (
     is_scoring_method_open,
     list_checks_due_from,
 )
-from suyton.domain.round.state import (
-    BlocRound,
-)
+from suyton.domain.round.state import BlocRound
 from suyton.domain.task import Task
 
 FRESH_BALLOT_ACT = NominationAct.PLACE_ON_FRESH_BALLOT

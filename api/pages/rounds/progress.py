@@ -12,9 +12,7 @@ from suyton.domain.round.scores import (
     is_scoring_method_open,
     list_unchecked_scores,
 )
-from suyton.domain.round.state import (
-    BlocRound,
-)
+from suyton.domain.round.state import BlocRound
 
 
 def describe_missing_scores(ctx: PageContext, round_: BlocRound) -> str:

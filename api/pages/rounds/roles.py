@@ -11,10 +11,7 @@ from suyton.domain.round.parent_units import limit_actor_to_round
 from suyton.domain.round.procedure import PROCEDURE, RoundAct
 from suyton.domain.round.score_table import ScoreLine
 from suyton.domain.round.scores import may_cross_check
-from suyton.domain.round.state import (
-    BlocRound,
-    build_role_scopes,
-)
+from suyton.domain.round.state import BlocRound, build_role_scopes
 from suyton.domain.rules.rulebook import Rulebook
 
 

@@ -6,9 +6,7 @@ from functools import partial
 from api.pages.base.context import PageContext
 from api.pages.base.formatting import Options
 from api.pages.base.nomination_filter import list_cases_with_selected
-from api.pages.rounds.ballots import (
-    list_candidate_options,
-)
+from api.pages.rounds.ballots import list_candidate_options
 from api.services.list_rules import list_agenda_rules, list_case_rules, list_rules_of_agendas, load_sitting_rulebook
 from suyton.adapters.persistence.paging import iterate_pages
 from suyton.adapters.persistence.queries.nomination_filters import NominationFilter

@@ -7,19 +7,13 @@ from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
 from api.pages.base.act_parsing import parse_vote_choices
-from api.pages.base.candidate_views import (
-    load_candidate_profiles,
-)
+from api.pages.base.candidate_views import load_candidate_profiles
 from api.pages.base.context import PageContext
 from api.pages.base.dependencies import SignedIn
 from api.pages.base.form_handling import form_route, store_uploaded_files
 from api.pages.base.form_parsing import Form, FormError
 from api.pages.base.receipts import AnyReceipt
-from api.pages.rounds.ballots import (
-    build_blank_vote_line_errors,
-    group_consecutive_items,
-    may_need_fewer_votes,
-)
+from api.pages.rounds.ballots import build_blank_vote_line_errors, group_consecutive_items, may_need_fewer_votes
 from api.pages.sittings.agenda import get_sitting_rulebook
 from api.web.middleware.body_limit import accepts_uploads
 from api.web.routing import SnapshotRoute
@@ -46,12 +40,13 @@ def show_written_opinion_form(sitting_id: str, ctx: SignedIn, member: str = "") 
 
     slate = agenda_items.list_agenda_or_revote_items(sitting)
     sections = _build_opinion_form_sections(ctx, sitting, member)
+    own_seat = sitting.seat_of(ctx.actor.account_id)
+    has_scanned_opinion = own_seat in vote_entitlement.list_seats_with_scanned_opinion(sitting)
     return ctx.render_page(
         "sitting/opinion.html",
         sitting=sitting,
         member=sitting.seat_of(member),
-        replaces_scanned_opinion=not member
-        and sitting.seat_of(ctx.actor.account_id) in vote_entitlement.list_seats_with_scanned_opinion(sitting),
+        replaces_scanned_opinion=has_scanned_opinion and not member,
         sections=sections,
         item_groups=group_consecutive_items(sections, sitting.numbers),
         profiles_by_id=load_candidate_profiles(ctx, slate),

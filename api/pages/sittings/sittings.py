@@ -14,9 +14,7 @@ from api.pages.base.dependencies import SignedIn, SignedInAsOfDay
 from api.pages.base.form_handling import form_route
 from api.pages.base.form_parsing import Form, FormError
 from api.pages.base.receipts import AnyReceipt
-from api.pages.rounds.ballots import (
-    REFRESH_SECONDS,
-)
+from api.pages.rounds.ballots import REFRESH_SECONDS
 from api.pages.sittings.attendance import build_attendance_defaults, list_attendee_options
 from api.pages.sittings.forms import build_sitting_act_forms
 from api.pages.sittings.opinions import find_seat_awaiting_opinion

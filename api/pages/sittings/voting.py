@@ -2,15 +2,9 @@
 
 from typing import Any
 
-from api.pages.base.candidate_views import (
-    build_candidate_results,
-    group_by_award_and_bloc,
-    load_candidate_profiles,
-)
+from api.pages.base.candidate_views import build_candidate_results, group_by_award_and_bloc, load_candidate_profiles
 from api.pages.base.context import PageContext
-from api.pages.rounds.ballots import (
-    assess_vote_secrecy,
-)
+from api.pages.rounds.ballots import assess_vote_secrecy
 from suyton.adapters.persistence.case_queries import BallotView
 from suyton.domain.ballot.ballot import LineResult
 from suyton.domain.ballot.published_count import Revealing
