@@ -84,3 +84,15 @@ async def test_whoever_administers_the_province_is_offered_its_own_rules_and_nob
         listed = (await visitor.get("/rules")).text
         assert "Quy định riêng của tỉnh" in listed  # "Provincial rules"
         assert ("/rules/own" in listed) == (status == 200)
+
+
+async def test_the_error_summary_links_to_the_field_of_a_refused_choice(visitor):
+    await sign_in(visitor, "quan-tri")
+    form = (await open_page(visitor, "/rules/own/policy.equal_scores")).form("set_rule")
+    submitted_values = {"value": "by_lot", "source": "Quyết định 12/2026/QĐ-UBND Điều 5", "is_checked": "yes"}
+
+    response = await visitor.post(form.action, data=form.untouched | submitted_values)
+
+    assert response.status_code == 422
+    # "The value of 'When totals are equal' is not right."
+    assert '<a href="#set_rule-value">Nội dung của “Khi bằng tổng điểm” chưa đúng.' in response.text
