@@ -69,17 +69,20 @@ def build_case_file(
 
     ballot_ids = _list_counted_ballot_ids(container, case)
 
-    grant_ids = [case.decision_id] if case.decision_id else []
-    decision_chains = [f"decision:{decision_id}" for decision_id in grant_ids]
-    for change in container.case_queries.list_issued_changes(grant_ids):
-        if any(recipient.nomination_id == case.id for recipient in change.current_recipients):
-            decision_chains.append(change.chain)
+    granting_decision_ids = [case.decision_id] if case.decision_id else []
+    decision_chains = [f"decision:{decision_id}" for decision_id in granting_decision_ids]
+    for changing_decision in container.case_queries.list_issued_changes(granting_decision_ids):
+        if any(recipient.nomination_id == case.id for recipient in changing_decision.current_recipients):
+            decision_chains.append(changing_decision.chain)
 
     return _pack_case_zip(container, reader, case, ballot_ids, decision_chains, minutes)
 
 
 def _list_counted_ballot_ids(container: Container, nomination: Nomination) -> list[str]:
-    """List the counted ballots that had the nomination on their slate."""
+    """List the counted ballots that had the nomination on their slate.
+
+    The `source` of an audit entry is the chain of the round or sitting that caused it.
+    """
     audit_entries = container.case_queries.list_chain_entries(nomination.chain)
     owner_chains = {audit_entry.entry.facts.get("source", "") for audit_entry in audit_entries}
 
@@ -109,7 +112,7 @@ def _pack_case_zip(
         raise LogUnsigned()
 
     log_entries = log.list_entries_with_positions([chain, *extra_chains], visibility=reader.visibility.unredacted)
-    content = build_case_history_paper(
+    history_content = build_case_history_paper(
         case.name_on_paper if isinstance(case, Nomination) else case.title,
         _list_cover_lines(container, reader, case),
         [
@@ -119,17 +122,17 @@ def _pack_case_zip(
         container.paper_sources.issuing_offices(case.province_id),
         container.paper_sources.get_vietnamese_label,
     )
-    at = log_entries[-1].sealed.entry.at
-    history_paper = container.paper_sources.renderer.render(DocumentKind.CASE_HISTORY, content, at)
-    papers = list_named_papers(container, (log_entry.sealed.entry for log_entry in log_entries))
+    last_entry_at = log_entries[-1].sealed.entry.at
+    history_paper = container.paper_sources.renderer.render(DocumentKind.CASE_HISTORY, history_content, last_entry_at)
+    named_papers = list_named_papers(container, (log_entry.sealed.entry for log_entry in log_entries))
 
     def list_attached_files() -> Iterator[tuple[str, BinaryIO]]:
-        for name, _, paper in papers:
+        for file_name, _, paper in named_papers:
             if container.store.has(paper.sha256):
-                yield name, container.store.open(paper.sha256)
+                yield file_name, container.store.open(paper.sha256)
         for ballot_id in ballot_ids:
-            text = count_file.serialize_published_count(container.database.ballot_box.published(ballot_id))
-            yield f"{ballot_id}.count.json", BytesIO(text.encode())
+            count_json = count_file.serialize_published_count(container.database.ballot_box.published(ballot_id))
+            yield f"{ballot_id}.count.json", BytesIO(count_json.encode())
         was_judged_by_rules = any("rules_sha256" in log_entry.sealed.entry.facts for log_entry in log_entries)
         if was_judged_by_rules and isinstance(case, Nomination):
             edition, _ = container.rulebooks.read(case.province_id, case.pack_id)
@@ -141,11 +144,11 @@ def _pack_case_zip(
 
 def _list_cover_lines(container: Container, reader: Reader, case: Nomination | Decision) -> Iterator[tuple[str, str]]:
     wording = container.wording
-    label = container.paper_sources.get_vietnamese_label
+    get_label = container.paper_sources.get_vietnamese_label
     if isinstance(case, Decision):
-        yield wording.format_message("vi", "summary.award"), label("award", case.award_id)
+        yield wording.format_message("vi", "summary.award"), get_label("award", case.award_id)
         stage = "in_review" if case.pending_review else case.stage
-        yield wording.format_message("vi", "summary.stage"), label("stage.decision", stage)
+        yield wording.format_message("vi", "summary.stage"), get_label("stage.decision", stage)
         names = "; ".join(recipient.honoured_name for recipient in case.current_recipients[:NAMES_ON_COVER])
         other_count = case.names - NAMES_ON_COVER
         recipients_line = (
@@ -163,9 +166,9 @@ def _list_cover_lines(container: Container, reader: Reader, case: Nomination | D
         return
 
     summary = load_summaries_for_today(container.database, container.rulebooks, reader, [case])[case.id]
-    award = f"{label('award', summary.award_id)}, {format_year_span(case)}"
-    yield wording.format_message("vi", "summary.award"), award
-    yield wording.format_message("vi", "summary.stage"), label("stage.office", case.stage)
+    award_text = f"{get_label('award', summary.award_id)}, {format_year_span(case)}"
+    yield wording.format_message("vi", "summary.award"), award_text
+    yield wording.format_message("vi", "summary.stage"), get_label("stage.office", case.stage)
     yield from list_summary_lines(wording, "vi", summary)
 
 
@@ -205,12 +208,12 @@ _EXTENSION_BY_MEDIA_TYPE = {media_type: ending for ending, media_type in MEDIA_T
 
 def list_named_papers(container: Container, entries: Iterable[Entry]) -> list[tuple[str, Entry, DocumentReference]]:
     """List each attached document once, with its file name and the first audit entry that refers to it."""
-    label = container.paper_sources.get_vietnamese_label
+    get_label = container.paper_sources.get_vietnamese_label
     papers_by_hash: dict[str, tuple[str, Entry, DocumentReference]] = {}
     for entry in entries:
         for paper in entry.attachments:
             if paper.sha256 not in papers_by_hash:
-                kind_label = label("paper", paper.kind).partition(" (")[0]
+                kind_label = get_label("paper", paper.kind).partition(" (")[0]
                 papers_by_hash[paper.sha256] = _build_file_name(kind_label, paper), entry, paper
     return list(papers_by_hash.values())
 

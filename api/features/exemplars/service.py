@@ -25,8 +25,8 @@ class ExemplarActs:
     async def create_exemplar(self, actor: Actor, key: str, request: OpenExemplar) -> Receipt:
         return await self.dispatch_act(build_exemplar_id(request.nomination_id), key, request)
 
-    async def perform_exemplar_act(self, id_: str, key: str, request: OnExemplar) -> Receipt:
-        return await run_in_threadpool(self._record_act, id_, key, request)
+    async def perform_exemplar_act(self, exemplar_id: str, key: str, request: OnExemplar) -> Receipt:
+        return await run_in_threadpool(self._record_act, exemplar_id, key, request)
 
     def list_unused_evidence(self, unit_id: str, round_chain: str) -> Iterator[tuple[str, DocumentReference]]:
         """Yield (title, evidence) for each confirmed adoption that no other round has used as evidence."""

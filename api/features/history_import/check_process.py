@@ -21,42 +21,45 @@ from suyton.domain.errors import CheckerBusy
 MAX_WAITING = 2
 """How many lists may wait for the one that is being checked. Each can take a gigabyte."""
 _LOW_PRIORITY = 10
-_turn = threading.Lock()
-_places = threading.BoundedSemaphore(1 + MAX_WAITING)
+_process_lock = threading.Lock()
+_queue_slots = threading.BoundedSemaphore(1 + MAX_WAITING)
 
 
 def check_in_own_process(
-    check: HistoryCheck, worksheets: bytes, database_url: str, begin_step: Callable[[CheckStep], object]
+    check: HistoryCheck, encoded_worksheets: bytes, database_url: str, begin_step: Callable[[CheckStep], object]
 ) -> CheckedHistory:
     """Run `check_history_spreadsheet` in a subprocess.
 
     Raises CheckerBusy if too many checks are queued, or the subprocess ends without a result.
     """
-    if not _places.acquire(blocking=False):
+    if not _queue_slots.acquire(blocking=False):
         raise CheckerBusy()
 
     command = [sys.executable, "-m", __name__]
     root = Path(__file__).parents[3]
     try:
-        with _turn, subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, cwd=root) as process:  # noqa: S603 (our own module)
+        with (
+            _process_lock,
+            subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, cwd=root) as process,  # noqa: S603 (our own module)
+        ):
             with cast(BinaryIO, process.stdin) as stdin:
-                pickle.dump((check, worksheets, database_url), stdin)
+                pickle.dump((check, encoded_worksheets, database_url), stdin)
             stdout = cast(BinaryIO, process.stdout)
             while isinstance(message := pickle.load(stdout), CheckStep):  # noqa: S301 (from our own process)
                 begin_step(message)
     except (EOFError, BrokenPipeError, pickle.UnpicklingError) as error:
         raise CheckerBusy() from error
     finally:
-        _places.release()
+        _queue_slots.release()
     return cast(CheckedHistory, message)
 
 
 def main() -> None:
     os.nice(_LOW_PRIORITY)
     gc.disable()  # the process is short-lived
-    check, worksheets, database_url = pickle.load(sys.stdin.buffer)  # noqa: S301 (from the API's process)
+    check, encoded_worksheets, database_url = pickle.load(sys.stdin.buffer)  # noqa: S301 (from the API's process)
     imports = SqlHistoryImports(Transactions(make_engine(database_url, connections=1)))
-    _send(check_history_spreadsheet(check, worksheets, imports, _send))
+    _send(check_history_spreadsheet(check, encoded_worksheets, imports, _send))
 
 
 def _send(message: CheckStep | CheckedHistory) -> None:

@@ -23,14 +23,14 @@ class _DescribedFact(NamedTuple):
     def __str__(self) -> str:
         return ", ".join(filter(None, self))
 
-    def covers(self, read: "_DescribedFact") -> bool:
+    def covers(self, parsed_fact: "_DescribedFact") -> bool:
         """Return whether this stored fact includes the newly parsed one. The awarding body's wording may differ."""
-        return self.text == read.text and bool(self.body or not read.body)
+        return self.text == parsed_fact.text and bool(self.body or not parsed_fact.body)
 
 
 def list_differences(
     ctx: HistoryImportContext,
-    stored: Iterable[RecordChange],
+    stored_changes: Iterable[RecordChange],
     rows: Iterable[HistoryRow],
     waiting_names: Collection[str],
     *,
@@ -42,7 +42,7 @@ def list_differences(
     predate the import, so its absence from the parsed rows is a difference only if ``has_unread_dates`` is set.
     """
     stored_facts_by_name: defaultdict[str, list[tuple[Subject, _DescribedFact]]] = defaultdict(list)
-    for change in stored:
+    for change in stored_changes:
         facts = (*change.facts, *change.copies, *(change.overlap.facts if change.overlap else ()))
         stored_facts_by_name[build_name_key(change.subject.name)] += (
             (change.subject, _describe_fact(ctx, fact)) for fact in facts

@@ -46,9 +46,9 @@ class CheckStep(StrEnum):
 class HistoryCheck:
     """The input for checking a spreadsheet of earlier awards, apart from the records in the database."""
 
-    setting: HistoryImportContext
+    ctx: HistoryImportContext
     mapping: SpreadsheetMapping
-    saved: Mapping[str, SavedMapping]
+    saved_mappings: Mapping[str, SavedMapping]
     """The corrections to earlier spreadsheets, by the unit whose spreadsheets they were."""
     complete_years: range
     row_filter: RowFilter
@@ -71,18 +71,21 @@ class CheckedHistory:
 
 
 def check_history_spreadsheet(
-    check: HistoryCheck, worksheets: bytes, imports: SqlHistoryImports, begin_step: Callable[[CheckStep], object]
+    check: HistoryCheck,
+    encoded_worksheets: bytes,
+    imports: SqlHistoryImports,
+    begin_step: Callable[[CheckStep], object],
 ) -> CheckedHistory:
-    """Check the ``worksheets`` that the sandboxed process has read. An unusable file is an error of the preview."""
-    ctx = check.setting
-    history_format = HistoryFormat(check.setting, check.mapping)
+    """Check the ``encoded_worksheets`` that the sandboxed process has read. An unusable file is an error of the preview."""
+    ctx = check.ctx
+    history_format = HistoryFormat(check.ctx, check.mapping)
     spreadsheet = ParsedSpreadsheet(history_format.build(), check.mapping)
 
     begin_step(CheckStep.READING)
     try:
-        pages = parse_worksheets_from_output(worksheets)
+        pages = parse_worksheets_from_output(encoded_worksheets)
         owner_id = _find_letterhead_unit(pages, history_format.units) or ctx.province.id
-        saved_mapping = check.saved.get(owner_id, SavedMapping())
+        saved_mapping = check.saved_mappings.get(owner_id, SavedMapping())
         spreadsheet = parse_worksheets(pages, spreadsheet.spreadsheet_format, check.mapping, saved_mapping)
         check_column_mapping(spreadsheet)
     except FileUnusable as error:
@@ -97,15 +100,15 @@ def check_history_spreadsheet(
             rows_by_position[position] = row
 
     begin_step(CheckStep.COMPARING)
-    faults = [*islice(find_discipline_errors(spreadsheet.tables, check.complete_years), NAMES_SHOWN), *reader.faults]
-    findings, batches = _plan_import(check, spreadsheet, rows_by_position, faults, imports)
+    errors = [*islice(find_discipline_errors(spreadsheet.tables, check.complete_years), NAMES_SHOWN), *reader.errors]
+    findings, batches = _plan_import(check, spreadsheet, rows_by_position, errors, imports)
     preview = build_spreadsheet_preview(ctx, spreadsheet, findings, check.row_filter)
     if check.stored_batches is not None:
         differences = _compare_with_import(check, check.stored_batches, spreadsheet, rows_by_position)
         warnings = [ctx.say("list.imported_differently")] if differences and check.is_imported else []
         preview = replace(preview, differences=differences, warnings=[*warnings, *preview.warnings])
 
-    error_count = len(format_grouped_cell_errors(ctx, findings.faults))
+    error_count = len(format_grouped_cell_errors(ctx, findings.errors))
     return CheckedHistory(
         preview=preview,
         error_count=error_count,
@@ -116,12 +119,14 @@ def check_history_spreadsheet(
 
 
 def describe_unusable_spreadsheet(
-    check: HistoryCheck, error: FileUnusable, filled: ParsedSpreadsheet | None = None
+    check: HistoryCheck, error: FileUnusable, parsed_spreadsheet: ParsedSpreadsheet | None = None
 ) -> CheckedHistory:
-    spreadsheet = filled or ParsedSpreadsheet(HistoryFormat(check.setting, check.mapping).build(), check.mapping)
-    findings = SpreadsheetFindings(faults=[CellError("", f"cell_fault.{error.code}", error.facts)])
+    spreadsheet = parsed_spreadsheet or ParsedSpreadsheet(
+        HistoryFormat(check.ctx, check.mapping).build(), check.mapping
+    )
+    findings = SpreadsheetFindings(errors=[CellError("", f"cell_fault.{error.code}", error.facts)])
     return CheckedHistory(
-        preview=build_spreadsheet_preview(check.setting, spreadsheet, findings, check.row_filter),
+        preview=build_spreadsheet_preview(check.ctx, spreadsheet, findings, check.row_filter),
         error_count=1,
         batches=(),
         owner_id="",
@@ -130,17 +135,20 @@ def describe_unusable_spreadsheet(
 
 
 def _compare_with_import(
-    check: HistoryCheck, batches: Sequence[bytes], spreadsheet: ParsedSpreadsheet, rows: Mapping[int, HistoryRow]
+    check: HistoryCheck,
+    batches: Sequence[bytes],
+    spreadsheet: ParsedSpreadsheet,
+    rows_by_position: Mapping[int, HistoryRow],
 ) -> list[PlannedChange]:
     """List how the spreadsheet, as it is parsed now, differs from the ``batches`` that an earlier import stored."""
     stored_changes = (change for batch in batches for change in decode_batch(batch))
     names_in_unparsed_rows = {
-        entry.values["name"] for position, entry in enumerate(spreadsheet.rows) if position not in rows
+        entry.values["name"] for position, entry in enumerate(spreadsheet.rows) if position not in rows_by_position
     }
-    unread_texts = {text for entry in spreadsheet.rows for text in entry.unread}
+    unread_texts = {text for entry in spreadsheet.rows for text in entry.unread_texts}
     has_dates = any(map(is_date_or_year, unread_texts))
     differences = list_differences(
-        check.setting, stored_changes, rows.values(), names_in_unparsed_rows, has_unread_dates=has_dates
+        check.ctx, stored_changes, rows_by_position.values(), names_in_unparsed_rows, has_unread_dates=has_dates
     )
 
     stored_complete_years = find_complete_years(decode_batch(batches[0]))
@@ -148,7 +156,7 @@ def _compare_with_import(
         differences.insert(
             0,
             PlannedChange(
-                check.setting.say("list.other_complete_years"),
+                check.ctx.say("list.other_complete_years"),
                 f"{stored_complete_years[0]}–{stored_complete_years[-1]}",
             ),
         )
@@ -159,10 +167,10 @@ def _drop_entries_without_facts(spreadsheet: ParsedSpreadsheet) -> ParsedSpreads
     """Move the entries that have neither a fact nor an error from ``rows`` to ``dropped``."""
 
     def has_fact(entry: SpreadsheetEntry) -> bool:
-        return bool(entry.faults) or any(entry.values[name] for name in FACTS)
+        return bool(entry.errors) or any(entry.values[field_id] for field_id in FACTS)
 
-    dropped_entries = (*spreadsheet.dropped, *filterfalse(has_fact, spreadsheet.rows))
-    return replace(spreadsheet, rows=tuple(filter(has_fact, spreadsheet.rows)), dropped=dropped_entries)
+    dropped_entries = (*spreadsheet.dropped_entries, *filterfalse(has_fact, spreadsheet.rows))
+    return replace(spreadsheet, rows=tuple(filter(has_fact, spreadsheet.rows)), dropped_entries=dropped_entries)
 
 
 def _find_letterhead_unit(pages: Sequence[WorksheetPage], units: UnitFinder) -> str:
@@ -174,27 +182,35 @@ def _find_letterhead_unit(pages: Sequence[WorksheetPage], units: UnitFinder) -> 
 def _plan_import(
     check: HistoryCheck,
     spreadsheet: ParsedSpreadsheet,
-    rows: Mapping[int, HistoryRow],
-    faults: list[CellError],
+    rows_by_position: Mapping[int, HistoryRow],
+    errors: list[CellError],
     imports: SqlHistoryImports,
 ) -> tuple[SpreadsheetFindings, list[bytes]]:
-    """Plan the import; return its findings and encoded batches. ``rows`` is keyed by index in ``spreadsheet.rows``."""
-    ctx = check.setting
-    positions = list(rows)
+    """Plan the import; return its findings and encoded batches. ``rows_by_position`` is keyed by index in ``spreadsheet.rows``."""
+    ctx = check.ctx
+    entry_positions = list(rows_by_position)
     warnings = [ctx.say("list.years_stay_open")] if spreadsheet.rows and not check.complete_years else []
     warnings += islice(warn_of_rival_titles(ctx, spreadsheet), NAMES_SHOWN)
-    if faults or not rows:
-        faults = faults or [CellError("", "cell_fault.no_history_rows", {})]
-        return SpreadsheetFindings(faults=faults, warnings=warnings), []
+    if errors or not rows_by_position:
+        errors = errors or [CellError("", "cell_fault.no_history_rows", {})]
+        return SpreadsheetFindings(errors=errors, warnings=warnings), []
 
-    plan = imports.plan_import(list(rows.values()), ctx.province.standing_body_id, check.complete_years, ctx.awards)
+    plan = imports.plan_import(
+        list(rows_by_position.values()), ctx.province.standing_body_id, check.complete_years, ctx.awards
+    )
     if plan.conflicting_row_positions:
-        conflicting_entries = (spreadsheet.rows[positions[row_index]] for row_index in plan.conflicting_row_positions)
-        faults = [entry.build_cell_error("rating", "cell_fault.rating_conflict") for entry in conflicting_entries]
-        return SpreadsheetFindings(faults=faults, warnings=warnings), []
+        conflicting_entries = (
+            spreadsheet.rows[entry_positions[row_index]] for row_index in plan.conflicting_row_positions
+        )
+        errors = [entry.build_cell_error("rating", "cell_fault.rating_conflict") for entry in conflicting_entries]
+        return SpreadsheetFindings(errors=errors, warnings=warnings), []
 
-    results = {positions[row_index]: RowResult(ctx.say("list.kept_apart")) for row_index in plan.namesake_row_positions}
-    results |= {positions[row_index]: RowResult(is_known=True) for row_index in plan.unchanged_row_positions}
+    results_by_position = {
+        entry_positions[row_index]: RowResult(ctx.say("list.kept_apart")) for row_index in plan.namesake_row_positions
+    }
+    results_by_position |= {
+        entry_positions[row_index]: RowResult(is_known=True) for row_index in plan.unchanged_row_positions
+    }
 
     batches = encode_batches(plan.changes)
     digest = sha256()
@@ -203,7 +219,7 @@ def _plan_import(
 
     summary = list(_summarize_plan(check, plan))
     findings = SpreadsheetFindings(
-        summary=summary, hashes=[digest.hexdigest()[:16]], results=results, warnings=warnings
+        summary=summary, change_hashes=[digest.hexdigest()[:16]], results=results_by_position, warnings=warnings
     )
     return findings, batches
 
@@ -215,12 +231,12 @@ def _summarize_plan(check: HistoryCheck, plan: HistoryPlan) -> Iterator[tuple[st
             shown_names = names[:NAMES_SHOWN]
             if len(names) > NAMES_SHOWN:
                 shown_names.append("…")
-            yield check.setting.say(f"history_change.{kind}", count=str(count)), "; ".join(shown_names)
+            yield check.ctx.say(f"history_change.{kind}", count=str(count)), "; ".join(shown_names)
 
 
 def _count_changes_by_kind(check: HistoryCheck, plan: HistoryPlan) -> dict[str, tuple[int, list[str]]]:
     """Map each kind of change to its count and the names of what it concerns."""
-    ctx = check.setting
+    ctx = check.ctx
     counts_by_award_id: Counter[str] = Counter()
     counts_by_workplace_without_unit: Counter[str] = Counter()
     namesake_names = []

@@ -44,8 +44,8 @@ def ask_about_namesakes(ctx: Translator, entries: Sequence[SpreadsheetEntry], an
 def _split_by_identifiers(entries: list[SpreadsheetEntry]) -> list[list[SpreadsheetEntry]]:
     """Split namesakes whose births or staff numbers tell them apart."""
     births = {convert_to_stored_birth(entry.values["birth"]) for entry in entries}
-    numbers = {entry.values["staff_number"] for entry in entries} - {""}
-    if len(numbers) < 2 and all(do_births_agree(birth, max(births, key=len)) for birth in births):
+    staff_numbers = {entry.values["staff_number"] for entry in entries} - {""}
+    if len(staff_numbers) < 2 and all(do_births_agree(birth, max(births, key=len)) for birth in births):
         return [entries]
     groups: defaultdict[Hashable, list[SpreadsheetEntry]] = defaultdict(list)
     for entry in entries:
@@ -57,9 +57,11 @@ def _ask_about_group(ctx: Translator, group: list[SpreadsheetEntry], answers: Ma
     """Ask whether namesakes' entries with differing details are one recipient, and apply the user's answer."""
     has_identifier = _has_common_identifier(group)
     # With the same birth or staff number, only the honorific and the other detail are compared, not the post.
-    fields = _DETAILS[:2] if has_identifier else (*_DETAILS, *_IDENTIFIERS)
+    compared_fields = _DETAILS[:2] if has_identifier else (*_DETAILS, *_IDENTIFIERS)
     differing_fields = [
-        field_id for field_id in fields if len(_collect_values(group, field_id, counts_empty=not has_identifier)) > 1
+        field_id
+        for field_id in compared_fields
+        if len(_collect_values(group, field_id, counts_empty=not has_identifier)) > 1
     ]
     retyped_cells = {entry.retyped_cell for entry in group}
     if group[0].values["subject_kind"] not in NON_UNIT_SUBJECT_KINDS and not any(retyped_cells):
@@ -74,18 +76,18 @@ def _ask_about_group(ctx: Translator, group: list[SpreadsheetEntry], answers: Ma
     if len(nonempty_variants) < 2:
         return
 
-    text = _format_namesake_question(group[0], list(entries_by_variant), has_identifier=has_identifier)
+    question_text = _format_namesake_question(group[0], list(entries_by_variant), has_identifier=has_identifier)
     options = {SAME: ctx.say("list.same_person"), DIFFERENT: ctx.say("list.different_people")}
-    answer = answers.get(text, "")
+    answer = answers.get(question_text, "")
     if answer not in options:
         answer = ""
     guess = "" if is_retyped or _contradict_each_other(group, differing_fields) else SAME
     question = Question(
         field=SAME_PERSON,
-        text=text,
+        text=question_text,
         guess=guess,
         answer=answer,
-        rows=len(group),
+        row_count=len(group),
         options=options,
         label=ctx.say("list.rows_differ"),
     )
@@ -112,7 +114,7 @@ def _group_by_variant(
         if is_retyped:
             texts.append(entry.retyped_cell or entry.values["name"])
         # With no differing field and no common identifier, only the columns that are not imported can differ.
-        variant = tuple(texts) if texts or has_identifier else entry.unread
+        variant = tuple(texts) if texts or has_identifier else entry.unread_texts
         entries_by_variant[variant].append(entry)
     return entries_by_variant
 
@@ -129,32 +131,35 @@ def _apply_answer(
     question: Question, variant_groups: list[list[SpreadsheetEntry]], differing_fields: list[str]
 ) -> None:
     """Add the question to each entry. Add an error if it has no answer; give different people different workplaces."""
+    # `question.value` is the user's answer, or else the guess.
     for number, entries in enumerate(variant_groups, 1):
         for entry in entries:
             entry.questions.append(question)
             if not question.value:
-                entry.faults.append(entry.build_cell_error("name", "cell_fault.rows_differ", given=question.text))
+                entry.errors.append(entry.build_cell_error("name", "cell_fault.rows_differ", given=question.text))
             elif question.value == DIFFERENT:  # records of one unit differ by their workplace
                 mark = entry.values["post"] if differing_fields == ["post"] and entry.values["post"] else f"({number})"
                 entry.values["workplace"] = " ".join(filter(None, (mark, entry.values["workplace"])))
 
 
-def _collect_values(group: Sequence[SpreadsheetEntry], name: str, *, counts_empty: bool = False) -> set[str]:
+def _collect_values(group: Sequence[SpreadsheetEntry], field_id: str, *, counts_empty: bool = False) -> set[str]:
     """Collect a field's distinct values in the group.
 
     The empty value is included only with ``counts_empty``, and never for the honorific.
     """
-    values = {entry.values[name].casefold() for entry in group}
-    return values if counts_empty and name != "honorific" else values - {""}
+    values = {entry.values[field_id].casefold() for entry in group}
+    return values if counts_empty and field_id != "honorific" else values - {""}
 
 
-def _describe_value(ctx: Translator, name: str, value: str) -> str:
-    return ctx.say(f"honorific.{value}") if name == "honorific" and value else value
+def _describe_value(ctx: Translator, field_id: str, value: str) -> str:
+    return ctx.say(f"honorific.{value}") if field_id == "honorific" and value else value
 
 
-def _contradict_each_other(group: Sequence[SpreadsheetEntry], differing: Sequence[str]) -> bool:
+def _contradict_each_other(group: Sequence[SpreadsheetEntry], differing_fields: Sequence[str]) -> bool:
     """Return whether the rows differ in honorific or other personal detail, or give two posts for one year."""
-    if any(len(_collect_values(group, name)) > 1 for name in ("honorific", "other_detail")):
+    if any(len(_collect_values(group, field_id)) > 1 for field_id in ("honorific", "other_detail")):
         return True
-    posts = {(entry.values["year"], entry.values["post"].casefold()) for entry in group if entry.values["post"]}
-    return "post" in differing and len(posts) > len({year for year, _ in posts})
+    years_and_posts = {
+        (entry.values["year"], entry.values["post"].casefold()) for entry in group if entry.values["post"]
+    }
+    return "post" in differing_fields and len(years_and_posts) > len({year for year, _ in years_and_posts})

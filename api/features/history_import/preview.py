@@ -67,9 +67,11 @@ class HistorySpreadsheet:
             self._province.id, compare_with.id if compare_with else ""
         )
         check = HistoryCheck(
-            setting=load_history_import_context(ctx, self._province),
+            ctx=load_history_import_context(ctx, self._province),
             mapping=self._mapping,
-            saved={owner_id: SavedMapping(*corrections) for owner_id, corrections in corrections_by_owner_id.items()},
+            saved_mappings={
+                owner_id: SavedMapping(*corrections) for owner_id, corrections in corrections_by_owner_id.items()
+            },
             complete_years=self._complete_years,
             row_filter=row_filter or RowFilter(),
             stored_batches=ctx.acts.history_imports.read_stored_batches(earlier_import) if earlier_import else None,
@@ -78,38 +80,44 @@ class HistorySpreadsheet:
 
         try:
             with self._source.open(ctx) as content:
-                worksheets = read_encoded_worksheets(content, is_long=True)
+                encoded_worksheets = read_encoded_worksheets(content, is_long=True)
         except FileUnusable as error:
             return describe_unusable_spreadsheet(check, error)
 
-        if is_output_longer_than(worksheets, MAX_BYTES_CHECKED_HERE):
-            url = database.engine.url.render_as_string(hide_password=False)
-            return check_in_own_process(check, worksheets, url, begin_step)
-        return check_history_spreadsheet(check, worksheets, database.history_imports, begin_step)
+        if is_output_longer_than(encoded_worksheets, MAX_BYTES_CHECKED_HERE):
+            database_url = database.engine.url.render_as_string(hide_password=False)
+            return check_in_own_process(check, encoded_worksheets, database_url, begin_step)
+        return check_history_spreadsheet(check, encoded_worksheets, database.history_imports, begin_step)
 
     async def find_start_receipt(self, key: str) -> Receipt | None:
         """Find the receipt of an import already started under this idempotency key, so that a retry skips parsing."""
         return await self._ctx.acts.history_imports.find_start_receipt(self._ctx.actor, key, self.input_hash)
 
-    async def start_import(self, checked: CheckedHistory, key: str, confirms: Collection[str] | None = None) -> Receipt:
+    async def start_import(
+        self, checked_history: CheckedHistory, key: str, previewed_hashes: Collection[str] | None = None
+    ) -> Receipt:
         """Start the checked import, even if it adds nothing, and save the user's corrections for later imports.
 
         Raises:
             ListFaulty: the spreadsheet has errors or open questions.
-            ListChanged: the import would do more or less than the preview with these ``confirms`` showed.
+            ListChanged: the import would do more or less than the preview with these ``previewed_hashes`` showed.
         """
         ctx = self._ctx
-        preview = checked.preview
+        preview = checked_history.preview
         if preview.errors:
-            raise ListFaulty(count=str(checked.error_count), first=preview.errors[0])
-        if confirms is not None and set(confirms) != set(preview.confirms):
+            raise ListFaulty(count=str(checked_history.error_count), first=preview.errors[0])
+        if previewed_hashes is not None and set(previewed_hashes) != set(preview.confirms):
             raise ListChanged()
 
         source = self._source.pasted or self._source.file or ""
-        receipt = await ctx.acts.history_imports.start_import(ctx.actor, key, self.input_hash, source, checked.batches)
+        receipt = await ctx.acts.history_imports.start_import(
+            ctx.actor, key, self.input_hash, source, checked_history.batches
+        )
 
-        if (corrections := checked.corrections) != SavedMapping():
-            save = ctx.database.list_mappings.save_history_corrections
+        if (corrections := checked_history.corrections) != SavedMapping():
+            save_corrections = ctx.database.list_mappings.save_history_corrections
             import_id = receipt.id
-            await run_in_threadpool(save, import_id, checked.owner_id, corrections.columns, corrections.answers)
+            await run_in_threadpool(
+                save_corrections, import_id, checked_history.owner_id, corrections.columns, corrections.answers
+            )
         return receipt

@@ -4,8 +4,11 @@ import re
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
-from functools import lru_cache
 
+from api.features.history_import.award_cells import (
+    split_award_cell,
+)
+from api.features.history_import.fact_merging import merge_ratings_and_initiatives
 from api.features.history_import.title_facts import (
     AWARD,
     AWARDING_BODY,
@@ -26,7 +29,7 @@ from api.features.history_import.title_facts import (
 from suyton.adapters.spreadsheets.column_guesses import NO_TICK, TICK
 from suyton.adapters.spreadsheets.headings import normalize_heading_text
 from suyton.adapters.spreadsheets.spreadsheet_format import RowPart
-from suyton.adapters.spreadsheets.table_finding import SheetRow, Table
+from suyton.adapters.spreadsheets.tables import SheetRow, Table
 from suyton.adapters.spreadsheets.user_mapping import UNCLEAR_MARK
 from suyton.domain.features.history_import.phrases import (
     ONE_DECISION,
@@ -50,50 +53,19 @@ from suyton.domain.text.refusal_phrases import says_not_granted, says_revoked
 _NAMED_AFTER_A_YEAR = (
     "(?<!pháp )(?<!kỷ )luật|hiến pháp|pháp lệnh|nghị (quyết|định)|chỉ thị|chiến lược|chương trình|đề án"
 )
-
-
-@lru_cache(4096)
-def split_award_cell(text: str) -> list[str]:
-    """Split a cell into one text for each award, each with the years that it shares with others."""
-    pieces: list[str] = []
-    for line in _split_where_an_award_follows(text, r"\n|;"):
-        starts_with_year = bool(re.match(r"\W*(?i:n[ăa]m( h[ọo]c)? |nh )?\d{4}", line))
-        # In “2021: LĐTT, 2022, 2023: CSTĐCS”, each group of years begins anew.
-        groups = re.split(r"(?<=[^\d\s]), (?=(?i:n[ăa]m )?\d{4})", line) if starts_with_year else [line]
-        for group in groups:
-            awards = _split_where_an_award_follows(group, r", |[+&/]| và | [-–] ", splits_before_year=False)
-            years = [split_off_years(split_decision(award).before)[0] for award in awards]
-            shared_year = ""
-            if len([year for year in years if year]) == 1:
-                shared_year = years[0] if starts_with_year else years[-1]
-            for award, year in zip(awards, years, strict=True):
-                pieces.append(f"{shared_year}: {award}" if shared_year and not year else award)
-    return pieces
-
-
-def _split_where_an_award_follows(text: str, separators: str, *, splits_before_year: bool = True) -> list[str]:
-    """Split a text at each separator that stands between two facts."""
-    first_piece, *separators_and_pieces = re.split(f"({separators})", text)
-    pieces = [first_piece]
-    for separator, piece in zip(separators_and_pieces[::2], separators_and_pieces[1::2], strict=True):
-        starts_a_fact = _mentions_award_or_rating(piece) or (
-            splits_before_year
-            and re.match(r"\W*(?i:n[ăa]m )?\d{4}\W+[^\W\d]", piece)
-            and not split_decision(piece).number
-        )
-        if starts_a_fact and (
-            _mentions_award_or_rating(pieces[-1])
-            or (splits_before_year and says_no_award_or_rating(trim(split_off_years(pieces[-1])[1])))
-        ):
-            pieces.append(piece)
-        else:
-            pieces[-1] += separator + piece
-    return pieces
-
-
-def _mentions_award_or_rating(text: str) -> bool:
-    rest = trim(split_off_years(split_decision(text).before)[1])
-    return bool(find_award_name(text) or find_award_name(rest) or guess_rating(rest))
+"""A law, constitution, ordinance, resolution, decree, directive, strategy, programme or scheme."""
+_LEADING_REGARDING = r"(?i)^(v/v|về việc):? "
+"""“Regarding”, with which a decision's subject begins."""
+_NOTE_HEADING = "ghi chú"
+"""“Note”."""
+_AFTER_CLOSING_BRACKET = r"(?is)\)(?! ?(của|do) ).*"
+"""A closing bracket and all that follows, unless “of” or “by” goes on to name the body."""
+_UNIT_LEVEL_AWARD = "cơ sở|tiên tiến|giấy khen"
+"""“Grassroots”, “advanced” or “letter of praise”: the awards that a unit gives itself."""
+_AWARD_LEVEL = "cơ sở|toàn quốc"
+"""“Grassroots” or “national”."""
+_AWARD_CLASS = "hạng"
+"""“Class”, as in an order's third class."""
 
 
 @dataclass
@@ -102,11 +74,11 @@ class Slot:
 
     column: int
     """The column of the award, rating or initiative; 0 if only its details have columns."""
-    kind: str
-    named: Mapping[str, str]
+    fact_field: str
+    heading_values: Mapping[str, str]
     """The year, award, decision and awarding body that its headings name, by field id."""
-    details: dict[str, list[int]] = field(default_factory=dict)
-    doubts: Sequence[str] = ()
+    detail_columns: dict[str, list[int]] = field(default_factory=dict)
+    doubtful_headings: Sequence[str] = ()
     """The headings about which the user must say, or has said, whether their facts are imported."""
 
 
@@ -117,14 +89,14 @@ class RowFacts:
         self,
         table: Table,
         row: SheetRow,
-        texts: Mapping[int, str],
+        texts_by_column: Mapping[int, str],
         read_years: Callable[[str], Reading],
         *,
         heeds_revocations: bool = True,
     ) -> None:
         self._table = table
         self._row = row
-        self._texts = texts
+        self._texts_by_column = texts_by_column
         self._read_years = read_years
         self._skipped_texts: list[str] = []
         self._heeds_revocations = heeds_revocations
@@ -132,37 +104,41 @@ class RowFacts:
 
     def list_parts(self, slots: Sequence[Slot]) -> list[RowPart]:
         """Parse the row into one `RowPart` per fact, and note on the row which texts were left out."""
-        facts = []
+        slots_and_parts = []
         for slot in slots:
-            facts += [(slot, part) for part in self._read_slot(slot)]
-        facts = self._copy_awards_to_ticked_years(facts or self._inherit_award_from_group(slots))
+            slots_and_parts += [(slot, part) for part in self._read_slot(slot)]
+        slots_and_parts = self._copy_awards_to_ticked_years(slots_and_parts or self._inherit_award_from_group(slots))
 
         for field_id in DETAILS:
-            column_groups = dict.fromkeys(tuple(slot.details.get(field_id, ())) for slot, _ in facts)
+            column_groups = dict.fromkeys(tuple(slot.detail_columns.get(field_id, ())) for slot, _ in slots_and_parts)
             for columns in filter(None, column_groups):
-                described_facts = [
-                    (slot, part) for slot, part in facts if tuple(slot.details.get(field_id, ())) == columns
+                described_slots_and_parts = [
+                    (slot, part)
+                    for slot, part in slots_and_parts
+                    if tuple(slot.detail_columns.get(field_id, ())) == columns
                 ]
-                facts = self._add_detail(field_id, columns, described_facts, facts)
+                slots_and_parts = self._add_detail(field_id, columns, described_slots_and_parts, slots_and_parts)
 
-        parts = [self._complete(slot, part) for slot, part in facts]
+        parts = [self._fill_missing_details(slot, part) for slot, part in slots_and_parts]
         self._guess_one_award_per_decided_period(parts)
-        parts = self._apply_remarks(_merge_ratings_and_initiatives(parts))
+        parts = self._apply_remarks(merge_ratings_and_initiatives(parts))
 
         self._row.left_out = tuple(self._skipped_texts)
         if not parts and self._skipped_texts:
-            self._row.reason = "revoked" if self._is_revoked else "no_award"
+            self._row.skip_reason = "revoked" if self._is_revoked else "no_award"
         return parts
 
     def _read_slot(self, slot: Slot) -> Iterator[RowPart]:
         """Yield a part for each fact that the row has in a slot."""
         has_only_detail_columns = not slot.column
         if has_only_detail_columns:
-            if self._has_text_under_named_heading(slot) or (not slot.named and AWARD in self._row.inherited):
+            if self._has_text_under_named_heading(slot) or (
+                not slot.heading_values and AWARD in self._row.inherited_texts
+            ):
                 yield RowPart({AWARD: ""})
             return
 
-        text = self._texts.get(slot.column, "")
+        text = self._texts_by_column.get(slot.column, "")
         if not text or NO_TICK.fullmatch(text):
             return
         if self._row.cells[slot.column].is_struck and self._heeds_revocations:
@@ -170,97 +146,121 @@ class RowFacts:
             self._is_revoked = True
             return
 
-        pieces = [text] if slot.kind == INITIATIVE else split_award_cell(text)
+        fragments = [text] if slot.fact_field == INITIATIVE else split_award_cell(text)
         parts = []
-        pieces_with_fact = []
-        for piece in pieces:
-            if part := self._parse_cell_fragment(slot, piece):
+        fragments_with_fact = []
+        for fragment in fragments:
+            if part := self._parse_cell_fragment(slot, fragment):
                 parts.append(part)
-                pieces_with_fact.append(piece)
+                fragments_with_fact.append(fragment)
 
         # In “Đề nghị: LĐTT, Giấy khen”, the reservation may hold for both. An initiative's name can have any words.
-        texts_to_check = re.findall(r"\(.*", text) if slot.kind == INITIATIVE else pieces_with_fact
+        texts_to_check = re.findall(r"\(.*", text) if slot.fact_field == INITIATIVE else fragments_with_fact
         has_reservation = any(map(says_not_granted, texts_to_check))
         for part in parts:
-            part.columns |= dict.fromkeys(part.texts, slot.column)
+            part.columns_by_field |= dict.fromkeys(part.texts, slot.column)
             is_asked_about = any(says_not_granted(part.texts.get(field_id, "")) for field_id in (AWARD, RATING))
-            part.doubts = [text] if has_reservation and not is_asked_about else []
+            part.blocking_texts = [text] if has_reservation and not is_asked_about else []
             yield part
 
     def _has_text_under_named_heading(self, slot: Slot) -> bool:
         """Return whether the row fills a detail column of the slot whose headings name a year, award or decision."""
-        for columns in slot.details.values():
+        for columns in slot.detail_columns.values():
             for column in columns:
-                headings = self._table.header.texts.get(column)
+                headings = self._table.header.headings_by_column.get(column)
                 is_named = headings and read_headings(headings, is_award_column=False)
-                if is_named and column in self._texts and not NO_TICK.fullmatch(self._texts[column]):
+                if (
+                    is_named
+                    and column in self._texts_by_column
+                    and not NO_TICK.fullmatch(self._texts_by_column[column])
+                ):
                     return True
         return False
 
     def _inherit_award_from_group(self, slots: Sequence[Slot]) -> list[tuple[Slot, RowPart]]:
         """Guess that a row whose only award column is empty has the award of its title or group row."""
-        is_empty = len(slots) == 1 and slots[0].column not in self._texts and not slots[0].named
-        return [(slots[0], RowPart({AWARD: ""}, guessed={AWARD}))] if is_empty and AWARD in self._row.inherited else []
+        is_empty = len(slots) == 1 and slots[0].column not in self._texts_by_column and not slots[0].heading_values
+        return (
+            [(slots[0], RowPart({AWARD: ""}, guessed_fields={AWARD}))]
+            if is_empty and AWARD in self._row.inherited_texts
+            else []
+        )
 
-    def _parse_cell_fragment(self, slot: Slot, piece: str) -> RowPart | None:
+    def _parse_cell_fragment(self, slot: Slot, fragment: str) -> RowPart | None:
         """Read the part of a cell that is about one fact; return None for a remark."""
-        if slot.kind == INITIATIVE:
-            if TICK.fullmatch(piece) or not is_initiative_name(piece):
-                self._skipped_texts.append(piece)
+        if slot.fact_field == INITIATIVE:
+            if TICK.fullmatch(fragment) or not is_initiative_name(fragment):
+                self._skipped_texts.append(fragment)
                 return None
-            return RowPart({INITIATIVE: piece})
+            return RowPart({INITIATIVE: fragment})
 
-        decision = split_decision(piece)
+        decision = split_decision(fragment)
         years, fact_text = split_off_years(decision.before)
         later_years, text_after_decision = split_off_years(decision.after)
         fact_text = trim(fact_text)
-        body = decision.body
+        deciding_body = decision.body
         if not fact_text and find_award_name(text_after_decision):  # the decision comes first
-            fact_text = re.sub(r"(?i)^(v/v|về việc):? ", "", trim(text_after_decision))
-            body = ""
+            fact_text = re.sub(_LEADING_REGARDING, "", trim(text_after_decision))
+            deciding_body = ""
 
-        is_revoked = says_revoked(piece) and self._heeds_revocations
+        is_revoked = says_revoked(fragment) and self._heeds_revocations
         if is_revoked or (says_no_award_or_rating(fact_text) and not guess_rating(fact_text)):
-            self._skipped_texts.append(trim(piece))
+            self._skipped_texts.append(trim(fragment))
             self._is_revoked |= is_revoked
             return None
 
-        details = {YEAR: years or later_years, NUMBER: decision.number, DAY: decision.day, BODY: body}
-        texts = {field_id: text for field_id, text in details.items() if text}
-        if slot.kind == RATING and TICK.fullmatch(fact_text):
-            fact_text = read_rating_heading(self._table.header.texts.get(slot.column, ())) or fact_text
-        if guess_rating(fact_text) or (slot.kind == RATING and not find_award_name(fact_text)):
-            return RowPart(texts | {RATING: fact_text or piece})
+        details = {YEAR: years or later_years, NUMBER: decision.number, DAY: decision.day, BODY: deciding_body}
+        texts_by_field = {field_id: text for field_id, text in details.items() if text}
+        if slot.fact_field == RATING and TICK.fullmatch(fact_text):
+            fact_text = read_rating_heading(self._table.header.headings_by_column.get(slot.column, ())) or fact_text
+        if guess_rating(fact_text) or (slot.fact_field == RATING and not find_award_name(fact_text)):
+            return RowPart(texts_by_field | {RATING: fact_text or fragment})
         return RowPart(
-            texts | {AWARD: _choose_award_text(slot.named.get(AWARD, ""), fact_text, piece, has_details=bool(texts))}
+            texts_by_field
+            | {
+                AWARD: _choose_award_text(
+                    slot.heading_values.get(AWARD, ""), fact_text, fragment, has_details=bool(texts_by_field)
+                )
+            }
         )
 
-    def _copy_awards_to_ticked_years(self, facts: list[tuple[Slot, RowPart]]) -> list[tuple[Slot, RowPart]]:
+    def _copy_awards_to_ticked_years(self, slots_and_parts: list[tuple[Slot, RowPart]]) -> list[tuple[Slot, RowPart]]:
         """Copy the row's undated awards to each year whose column has only a tick or a decision."""
         # A slot's `named` has the values in its headings. Its `column` is 0 if only its details have columns.
         undated_awards = [
             (slot, part)
-            for slot, part in facts
-            if slot.column and YEAR not in slot.named and YEAR not in part.texts and part.texts.get(AWARD)
+            for slot, part in slots_and_parts
+            if slot.column and YEAR not in slot.heading_values and YEAR not in part.texts and part.texts.get(AWARD)
         ]
-        year_slots = [slot for slot, _ in facts if not slot.column and YEAR in slot.named and AWARD not in slot.named]
+        year_slots = [
+            slot
+            for slot, _ in slots_and_parts
+            if not slot.column and YEAR in slot.heading_values and AWARD not in slot.heading_values
+        ]
         if not (undated_awards and year_slots):
-            return facts
+            return slots_and_parts
 
         dated_awards = []
         for year_slot in year_slots:
             for award_slot, part in undated_awards:
                 merged_slot = Slot(
                     column=0,
-                    kind=AWARD,
-                    named={**award_slot.named, **year_slot.named},
-                    details=award_slot.details | year_slot.details,
-                    doubts=[*award_slot.doubts, *year_slot.doubts],
+                    fact_field=AWARD,
+                    heading_values={**award_slot.heading_values, **year_slot.heading_values},
+                    detail_columns=award_slot.detail_columns | year_slot.detail_columns,
+                    doubtful_headings=[*award_slot.doubtful_headings, *year_slot.doubtful_headings],
                 )
-                dated_awards.append((merged_slot, RowPart(dict(part.texts), dict(part.columns), doubts=part.doubts)))
+                dated_awards.append(
+                    (
+                        merged_slot,
+                        RowPart(dict(part.texts), dict(part.columns_by_field), blocking_texts=part.blocking_texts),
+                    )
+                )
 
         other_facts = [
-            (slot, part) for slot, part in facts if (slot, part) not in undated_awards and slot not in year_slots
+            (slot, part)
+            for slot, part in slots_and_parts
+            if (slot, part) not in undated_awards and slot not in year_slots
         ]
         return other_facts + dated_awards
 
@@ -268,8 +268,8 @@ class RowFacts:
         self,
         field_id: str,
         columns: Sequence[int],
-        described_facts: list[tuple[Slot, RowPart]],
-        facts: list[tuple[Slot, RowPart]],
+        described_slots_and_parts: list[tuple[Slot, RowPart]],
+        slots_and_parts: list[tuple[Slot, RowPart]],
     ) -> list[tuple[Slot, RowPart]]:
         """Copy a detail, such as the year, to the facts that it describes, and return all the row's facts.
 
@@ -277,21 +277,21 @@ class RowFacts:
         """
         filled_columns = [column for column in columns if self._has_detail(field_id, column)]
         if not filled_columns:
-            return facts
+            return slots_and_parts
         column = filled_columns[0]
-        text = self._texts[column]
-        is_copied_from_row_above = column in self._row.carried
+        text = self._texts_by_column[column]
+        is_copied_from_row_above = column in self._row.carried_columns
         is_doubtful = is_copied_from_row_above or any(
-            self._texts[other_column] != text for other_column in filled_columns
+            self._texts_by_column[other_column] != text for other_column in filled_columns
         )
 
-        parts = [part for _, part in described_facts]
+        parts = [part for _, part in described_slots_and_parts]
         if field_id != YEAR:  # a decision beside an award and a rating is the award's
             parts = [part for part in parts if AWARD in part.texts or field_id == "scope"] or parts
         values = self._split_detail(field_id, text, parts)
         if len(parts) == 1 and len(values) > 1:
             copies = self._copy_for_each_decision(parts[0], len(values))
-            facts = _replace_part_with_copies(facts, parts[0], copies)
+            slots_and_parts = _replace_part_with_copies(slots_and_parts, parts[0], copies)
             parts = copies
 
         # Pair values with facts in order, or share a single value. Any other count is marked as unclear.
@@ -307,13 +307,13 @@ class RowFacts:
 
         for part, value in zip(parts, values, strict=True):
             self._set_detail(part, field_id, value, column, is_doubtful=is_doubtful)
-        return facts
+        return slots_and_parts
 
     def _has_detail(self, field_id: str, column: int) -> bool:
         """Return whether the row has more than a tick or a blank in a detail's column."""
-        if column not in self._texts:
+        if column not in self._texts_by_column:
             return False
-        text = self._texts[column]
+        text = self._texts_by_column[column]
         return not (NO_TICK.fullmatch(text) or (TICK.fullmatch(text) and field_id != NUMBER) or text in "xX")
 
     def _split_detail(self, field_id: str, text: str, parts: Sequence[RowPart]) -> list[str]:
@@ -326,7 +326,7 @@ class RowFacts:
         if field_id != YEAR or len(parts) == 1:
             return [text]
 
-        fact_columns = {part.columns.get(AWARD) or part.columns.get(RATING) for part in parts}
+        fact_columns = {part.columns_by_field.get(AWARD) or part.columns_by_field.get(RATING) for part in parts}
         has_one_fact_per_column = len(fact_columns) == len(parts)
         if has_one_fact_per_column and "\n" not in text:
             return [text]
@@ -335,25 +335,33 @@ class RowFacts:
         lines = re.split(r"\n|[,;] ?", text)
         return lines if len(years) > 1 and not all(YEAR in part.texts for part in parts) else [text]
 
-    def _copy_for_each_decision(self, part: RowPart, count: int) -> list[RowPart]:
+    def _copy_for_each_decision(self, part: RowPart, decision_count: int) -> list[RowPart]:
         """Copy a fact once per decision and divide its years among the copies, if years and decisions can be paired."""
         years = get_value(self._read_years(part.texts.get(YEAR, ""))).split(", ")
-        if 1 < len(years) != count:
+        if 1 < len(years) != decision_count:
             return [part]
-        own_years = [{YEAR: year} for year in years] if len(years) == count else [{}] * count
-        return [RowPart(part.texts | year, dict(part.columns), set(part.guessed), part.doubts) for year in own_years]
+        year_fields_per_copy = (
+            [{YEAR: year_text} for year_text in years] if len(years) == decision_count else [{}] * decision_count
+        )
+        return [
+            RowPart(part.texts | year_text, dict(part.columns_by_field), set(part.guessed_fields), part.blocking_texts)
+            for year_text in year_fields_per_copy
+        ]
 
     def _choose_parts_of_decision(self, parts: list[RowPart]) -> list[RowPart]:
         """Choose which of a row's awards its decision number belongs to.
 
         The number's suffix shows whether a higher authority or the unit itself issued the decision.
         """
-        numbers = (
-            self._texts.get(column, "") for column, field_id in self._table.columns.items() if field_id == NUMBER
+        decision_numbers = (
+            self._texts_by_column.get(column, "")
+            for column, field_id in self._table.fields_by_column.items()
+            if field_id == NUMBER
         )
-        symbol = read_decision_symbol(split_decision(next(filter(None, numbers), "")).number).upper()
+        symbol = read_decision_symbol(split_decision(next(filter(None, decision_numbers), "")).number).upper()
         if len(parts) < 2 or not symbol:
             return parts
+        # The symbols of a People's Committee, a chairman, the Prime Minister and a ministry.
         is_by_higher_authority = symbol.startswith(("UB", "CT", "TTG", "B"))
         return [
             part for part in parts if _is_higher_award(part.texts.get(AWARD, "")) == is_by_higher_authority
@@ -380,44 +388,44 @@ class RowFacts:
                 part.texts[detail_id] = _join_bodies(old_value, value)
             elif not old_value or detail_id in {field_id, YEAR}:
                 part.texts[detail_id] = value
-                part.columns[detail_id] = column
+                part.columns_by_field[detail_id] = column
                 if is_doubtful:
-                    part.guessed.add(detail_id)
+                    part.guessed_fields.add(detail_id)
 
-    def _complete(self, slot: Slot, part: RowPart) -> RowPart:
+    def _fill_missing_details(self, slot: Slot, part: RowPart) -> RowPart:
         """Fill in a fact's missing award, year, decision and body from column headings, titles and group rows."""
-        texts = part.texts
-        inherited_texts = {**self._row.inherited, **slot.named}
+        texts_by_field = part.texts
+        inherited_texts = {**self._row.inherited_texts, **slot.heading_values}
         # A doubtful heading that is the award's name needs no question here, because the award gets its own.
-        headings = (heading for heading in slot.doubts if heading != texts.get(AWARD))
+        headings = (heading for heading in slot.doubtful_headings if heading != texts_by_field.get(AWARD))
         decision_texts = (
-            self._texts[column]
-            for field_id, column in part.columns.items()
+            self._texts_by_column[column]
+            for field_id, column in part.columns_by_field.items()
             if field_id in DECISION and column != slot.column
         )
-        part.doubts = [*headings, *part.doubts, *filter(says_not_granted, decision_texts)]
+        part.blocking_texts = [*headings, *part.blocking_texts, *filter(says_not_granted, decision_texts)]
 
-        if AWARD in texts:
-            texts[AWARD] = texts[AWARD] or inherited_texts.get(AWARD, "")
+        if AWARD in texts_by_field:
+            texts_by_field[AWARD] = texts_by_field[AWARD] or inherited_texts.get(AWARD, "")
             self._inherit_decision(part, inherited_texts.get(NUMBER, ""))
-            needs_body = depends_on_body(texts[AWARD]) and not texts.get(BODY)
+            needs_body = depends_on_body(texts_by_field[AWARD]) and not texts_by_field.get(BODY)
             body_in_remarks = self._find_body_in_remarks() if needs_body else ""
-            texts[AWARDING_BODY] = body_in_remarks or inherited_texts.get(AWARDING_BODY, "")
+            texts_by_field[AWARDING_BODY] = body_in_remarks or inherited_texts.get(AWARDING_BODY, "")
             if body_in_remarks:
-                part.guessed.add(AWARD)
-        elif INITIATIVE in texts:
-            texts.setdefault("scope", inherited_texts.get("scope", ""))
+                part.guessed_fields.add(AWARD)
+        elif INITIATIVE in texts_by_field:
+            texts_by_field.setdefault("scope", inherited_texts.get("scope", ""))
             self._inherit_decision(part, inherited_texts.get(NUMBER, ""))
 
         # The year in the column's heading applies, unless the fact's own cell states a year.
-        if YEAR in slot.named and part.columns.get(YEAR) != slot.column:
-            texts[YEAR] = slot.named[YEAR]
-        elif not texts.get(YEAR):
-            texts[YEAR] = inherited_texts.get(YEAR, "") if YEAR not in slot.details else ""
-            if not get_value(self._read_years(texts[YEAR])) or self._has_year_of_a_name(texts):
+        if YEAR in slot.heading_values and part.columns_by_field.get(YEAR) != slot.column:
+            texts_by_field[YEAR] = slot.heading_values[YEAR]
+        elif not texts_by_field.get(YEAR):
+            texts_by_field[YEAR] = inherited_texts.get(YEAR, "") if YEAR not in slot.detail_columns else ""
+            if not get_value(self._read_years(texts_by_field[YEAR])) or self._has_year_of_a_name(texts_by_field):
                 self._guess_year(part, inherited_texts.get(NUMBER, ""))
 
-        part.texts = dict.fromkeys((*FACTS, *DETAILS), "") | texts
+        part.texts = dict.fromkeys((*FACTS, *DETAILS), "") | texts_by_field
         return part
 
     def _has_year_of_a_name(self, texts: Mapping[str, str]) -> bool:
@@ -428,12 +436,16 @@ class RowFacts:
 
     def _guess_year(self, part: RowPart, decision_label: str) -> None:
         """Take the year that the row's grounds or its decision's words state, or else the decision's date."""
-        headings = self._table.header.texts
+        headings = self._table.header.headings_by_column
         day = part.texts.get(DAY, "")
         grounds_texts = []
-        for column, text in self._texts.items():
-            is_decision_cell = column == part.columns.get(NUMBER) and column != part.columns.get(AWARD)
-            if is_decision_cell or (column not in self._table.columns and is_grounds_heading(headings.get(column, ()))):
+        for column, text in self._texts_by_column.items():
+            is_decision_cell = column == part.columns_by_field.get(NUMBER) and column != part.columns_by_field.get(
+                AWARD
+            )
+            if is_decision_cell or (
+                column not in self._table.fields_by_column and is_grounds_heading(headings.get(column, ()))
+            ):
                 grounds_texts.append(text)
 
         stated_years = (
@@ -442,35 +454,39 @@ class RowFacts:
         year = next((stated_year for stated_year in stated_years if get_value(self._read_years(stated_year))), "")
         if year:
             part.texts[YEAR] = year
-            part.guessed.add(YEAR)
+            part.guessed_fields.add(YEAR)
         elif day:
             part.texts[YEAR] = day
-            if DAY in part.columns:
-                part.columns[YEAR] = part.columns[DAY]
+            if DAY in part.columns_by_field:
+                part.columns_by_field[YEAR] = part.columns_by_field[DAY]
 
     def _find_body_in_remarks(self) -> str:
-        headings = {
-            column: " ".join(self._table.header.texts.get(column, ()))
-            for column in self._texts
-            if column not in self._table.columns
+        headings_by_unread_column = {
+            column: " ".join(self._table.header.headings_by_column.get(column, ()))
+            for column in self._texts_by_column
+            if column not in self._table.fields_by_column
         }
         remarks = (
-            self._texts[column]
-            for column, text in headings.items()
-            if not text or find_all("ghi chú", normalize_heading_text(text))
+            self._texts_by_column[column]
+            for column, heading in headings_by_unread_column.items()
+            if not heading or find_all(_NOTE_HEADING, normalize_heading_text(heading))
         )
         return next(filter(None, map(read_body_remark, remarks)), "")
 
-    def _inherit_decision(self, part: RowPart, label: str) -> None:
-        decision = split_decision(label)
-        texts = part.texts
+    def _inherit_decision(self, part: RowPart, decision_text: str) -> None:
+        decision = split_decision(decision_text)
+        texts_by_field = part.texts
         if (
-            label
-            and texts.get(NUMBER, decision.number) == decision.number
-            and texts.get(DAY, decision.day) == decision.day
+            decision_text
+            and texts_by_field.get(NUMBER, decision.number) == decision.number
+            and texts_by_field.get(DAY, decision.day) == decision.day
         ):
-            body = split_decision(re.sub(r"(?is)\)(?! ?(của|do) ).*", "", label)).body
-            texts |= {NUMBER: decision.number, DAY: decision.day, BODY: texts.get(BODY) or body}
+            deciding_body = split_decision(re.sub(_AFTER_CLOSING_BRACKET, "", decision_text)).body
+            texts_by_field |= {
+                NUMBER: decision.number,
+                DAY: decision.day,
+                BODY: texts_by_field.get(BODY) or deciding_body,
+            }
 
     def _guess_one_award_per_decided_period(self, parts: Sequence[RowPart]) -> None:
         """Mark a long period that has a single decision, so that it is read as one award for the whole period."""
@@ -490,7 +506,9 @@ class RowFacts:
     def _apply_remarks(self, parts: list[RowPart]) -> list[RowPart]:
         """Skip the row's award if a remark says that it was revoked. If the row has several, ask which."""
         remark_texts = (
-            text for column, text in self._texts.items() if self._table.columns.get(column) in {None, *DETAILS}
+            text
+            for column, text in self._texts_by_column.items()
+            if self._table.fields_by_column.get(column) in {None, *DETAILS}
         )
         remark = next(filter(says_revoked, remark_texts), "")
         award_parts = [part for part in parts if part.texts[AWARD]]
@@ -506,22 +524,22 @@ class RowFacts:
         return [part for part in parts if part is not award_parts[0]]
 
 
-def _split_decision_detail(name: str, text: str) -> dict[str, str]:
+def _split_decision_detail(field_id: str, text: str) -> dict[str, str]:
     """Parse a cell of a decision's number, date or body column into whichever of these three fields it contains."""
-    bare, order = split_day_order(text)
-    if name == DAY and is_date_or_year(bare):
+    bare_text, day_order_suffix = split_day_order(text)
+    if field_id == DAY and is_date_or_year(bare_text):
         return {DAY: text}
-    number, day, body = split_decision_cell(bare, has_number=name == NUMBER)
-    if not (number or day or (body and name == NUMBER)) or (name == DAY and not (number or body)):
-        return {name: text}
-    return {NUMBER: number, DAY: day and day + order, BODY: body}
+    number, day, body = split_decision_cell(bare_text, has_number=field_id == NUMBER)
+    if not (number or day or (body and field_id == NUMBER)) or (field_id == DAY and not (number or body)):
+        return {field_id: text}
+    return {NUMBER: number, DAY: day and day + day_order_suffix, BODY: body}
 
 
 def _replace_part_with_copies(
-    facts: list[tuple[Slot, RowPart]], original: RowPart, copies: Sequence[RowPart]
+    slots_and_parts: list[tuple[Slot, RowPart]], original: RowPart, copies: Sequence[RowPart]
 ) -> list[tuple[Slot, RowPart]]:
     new_facts = []
-    for slot, part in facts:
+    for slot, part in slots_and_parts:
         if part is original:
             new_facts += [(slot, copy) for copy in copies]
         else:
@@ -540,50 +558,25 @@ def _join_bodies(first_body: str, second_body: str) -> str:
 
 
 def _is_higher_award(text: str) -> bool:
-    words = normalize_award_phrase(text)
-    return not find_all("cơ sở|tiên tiến|giấy khen", words)
+    phrase = normalize_award_phrase(text)
+    return not find_all(_UNIT_LEVEL_AWARD, phrase)
 
 
-def _choose_award_text(heading: str, rest: str, piece: str, *, has_details: bool) -> str:
+def _choose_award_text(heading: str, fact_text: str, fragment: str, *, has_details: bool) -> str:
     """Return the award's name from a cell's text and its column ``heading``.
 
-    ``piece`` is the cell's text about one fact, and ``rest`` is that text without its year and decision.
+    ``fragment`` is the cell's text about one fact, and ``fact_text`` is that text without its year and decision.
     """
-    if count_awards(rest) or not heading:
-        return "" if TICK.fullmatch(rest) or (has_details and not rest) else rest or piece
-    if not rest or TICK.fullmatch(rest):
+    if count_awards(fact_text) or not heading:
+        return "" if TICK.fullmatch(fact_text) or (has_details and not fact_text) else fact_text or fragment
+    if not fact_text or TICK.fullmatch(fact_text):
         return heading
     if depends_on_body(heading) and (
-        is_body_name(rest) or match_start("cơ sở|toàn quốc", normalize_heading_text(rest))
+        is_body_name(fact_text) or match_start(_AWARD_LEVEL, normalize_heading_text(fact_text))
     ):
-        return heading + BODY_MARK + rest
-    return f"{heading} {rest}" if match_start("hạng", normalize_heading_text(rest)) else heading + UNCLEAR_MARK + rest
-
-
-def _merge_ratings_and_initiatives(parts: list[RowPart]) -> list[RowPart]:
-    """Merge each part that has only a rating or an initiative into the first part of the same year that lacks one."""
-    merged_parts: list[RowPart] = []
-    for part in sorted(parts, key=lambda part: not part.texts[AWARD]):  # awards first
-        fact_fields = [field_id for field_id in FACTS if part.texts[field_id]]
-        target_part = _find_part_to_merge_into(merged_parts, part, fact_fields)
-        if target_part is None:
-            merged_parts.append(part)
-            continue
-
-        moved_fields = [*fact_fields, "scope"] if INITIATIVE in fact_fields else fact_fields
-        for field_id in moved_fields:
-            target_part.texts[field_id] = part.texts[field_id]
-            if field_id in part.columns:
-                target_part.columns[field_id] = part.columns[field_id]
-    return merged_parts
-
-
-def _find_part_to_merge_into(candidates: list[RowPart], part: RowPart, fact_fields: list[str]) -> RowPart | None:
-    """Find the first candidate that has the part's year and doubts, and none of its ``fact_fields``."""
-    if not fact_fields or part.texts[AWARD]:
-        return None
-    for candidate in candidates:
-        has_same_year_and_doubts = candidate.texts[YEAR] == part.texts[YEAR] and candidate.doubts == part.doubts
-        if has_same_year_and_doubts and not any(candidate.texts[field_id] for field_id in fact_fields):
-            return candidate
-    return None
+        return heading + BODY_MARK + fact_text
+    return (
+        f"{heading} {fact_text}"
+        if match_start(_AWARD_CLASS, normalize_heading_text(fact_text))
+        else heading + UNCLEAR_MARK + fact_text
+    )

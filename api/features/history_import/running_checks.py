@@ -9,7 +9,7 @@ from api.features.history_import.list_check import CheckedHistory, CheckStep
 
 WAIT_SECONDS = 3
 """How long a request waits for the result before it shows the progress instead."""
-KEPT_SECONDS = 600
+UNFETCHED_CHECK_SECONDS = 600
 """How long a check is kept whose result nobody fetches."""
 
 Check = Callable[[Callable[[CheckStep], object]], CheckedHistory]
@@ -46,7 +46,7 @@ class RunningChecks:
             self._checks = {
                 owner_id: owner_check
                 for owner_id, owner_check in self._checks.items()
-                if time.monotonic() < owner_check.started_at + KEPT_SECONDS
+                if time.monotonic() < owner_check.started_at + UNFETCHED_CHECK_SECONDS
             }
             running_check = self._checks.get(account_id)
             if running_check is None or running_check.key != key:

@@ -73,8 +73,8 @@ def count_done_steps(ctx: ImportContext, key: str) -> int:
     prefix = build_update_id(ctx.actor.account_id, f"{key}.")
     keys = ctx.database.case_queries.list_idempotency_keys(ctx.actor.account_id, prefix)
     # A step may extend its key, and steps that give one office to several people share theirs.
-    counts = {key[: len(prefix) + _KEY_SUFFIX_LENGTH]: count for key, count in Counter(keys).items()}
-    return sum(counts.values())
+    counts_by_step_key = {key[: len(prefix) + _KEY_SUFFIX_LENGTH]: count for key, count in Counter(keys).items()}
+    return sum(counts_by_step_key.values())
 
 
 @dataclass(frozen=True)
@@ -84,7 +84,7 @@ class AmbiguousName:
     name: str
     code: str
     """The code of the existing name."""
-    known: str
+    existing_name: str
     answer: str = ""
     """`code`, `NEW`, or empty while the user has not answered."""
     is_nominee: bool = False
@@ -96,20 +96,20 @@ class ImportPlan:
     """The planned steps of an import, with its questions, ambiguous names and errors."""
 
     steps: list[ImportStep] = field(default_factory=list)
-    known: list[tuple[int, int]] = field(default_factory=list)
-    """The origins of the entries that change nothing."""
+    unchanged_origins: list[tuple[int, int]] = field(default_factory=list)
+    """The origins (table and row number) of the entries that change nothing."""
     questions: dict[tuple[int, int], Question] = field(default_factory=dict)
     """A question about an entry, by its origin."""
     notes: dict[tuple[int, int], str] = field(default_factory=dict)
-    doubts: list[AmbiguousName] = field(default_factory=list)
-    faults: list[CellError] = field(default_factory=list)
+    ambiguous_names: list[AmbiguousName] = field(default_factory=list)
+    errors: list[CellError] = field(default_factory=list)
     skipped_blocs: list[str] = field(default_factory=list)
     """New blocs that are only named in group rows, without leaders."""
     year: int | None = None
     """The year for which the blocs' members are set, if the spreadsheet names any bloc."""
     warnings: list[str] = field(default_factory=list)
-    recipients: dict[str, int] = field(default_factory=dict)
-    """See `SpreadsheetFindings.recipients`."""
+    recipient_counts: dict[str, int] = field(default_factory=dict)
+    """See `SpreadsheetFindings.recipient_counts`."""
 
 
 SAME_AS = "same_as"
@@ -123,19 +123,19 @@ class ImportNameMatcher:
 
     def __init__(
         self,
-        known: Mapping[str, Iterable[str]],
-        taken: Container[str],
+        names_by_code: Mapping[str, Iterable[str]],
+        taken_codes: Container[str],
         province: Province,
         answers: Mapping[str, str],
-        doubts: list[AmbiguousName],
+        ambiguous_names: list[AmbiguousName],
     ) -> None:
-        self._known_names = KnownNames(known)
-        self._similar_names = SimilarUnitNames(known, province.name)
-        self._stored_names_by_code = {code: next(iter(names)) for code, names in known.items()}
-        self._taken_codes = taken
+        self._known_names = KnownNames(names_by_code)
+        self._similar_names = SimilarUnitNames(names_by_code, province.name)
+        self._stored_names_by_code = {code: next(iter(names)) for code, names in names_by_code.items()}
+        self._taken_codes = taken_codes
         self._province_id = province.id
         self._answers = answers
-        self._doubts = doubts
+        self._doubts = ambiguous_names
 
     def find_code(self, name: str) -> str:
         """Return the existing or a new code for a name, and remember it for later rows."""
@@ -143,8 +143,8 @@ class ImportNameMatcher:
         # Only a stored name counts as similar; a name from an earlier row of the spreadsheet does not.
         similar_code = next((code for code in similar_codes if code in self._stored_names_by_code), "")
         if similar_code and not self._known_names.find_code_by_name(name):
-            given_answer = self._answers.get(name, "")
-            answer = given_answer if given_answer in {similar_code, NEW} else ""
+            submitted_answer = self._answers.get(name, "")
+            answer = submitted_answer if submitted_answer in {similar_code, NEW} else ""
             self._doubts.append(AmbiguousName(name, similar_code, self._stored_names_by_code[similar_code], answer))
             if answer == similar_code:
                 self._known_names.add_name(similar_code, name)
@@ -163,38 +163,38 @@ def build_dry_run_act(ctx: ImportContext) -> Act:
 
 
 def convert_refusal_to_cell_error(
-    ctx: ImportContext, row: SpreadsheetEntry, column: str, refusal: DomainError
+    ctx: ImportContext, row: SpreadsheetEntry, field_id: str, refusal: DomainError
 ) -> CellError:
-    """Convert a refusal to an error on the cell that it concerns, or else on the cell in ``column``."""
-    column = next((name for name in refusal.concerns if name in row.places), column)
-    facts = format_refusal_facts(ctx.wording, ctx.language, refusal.facts)
-    return row.build_cell_error(column, f"error.{refusal.code}", **facts)
+    """Convert a refusal to an error on the cell that it concerns, or else on the cell in ``field_id``."""
+    field_id = next((name for name in refusal.concerns if name in row.cell_refs), field_id)
+    params = format_refusal_facts(ctx.wording, ctx.language, refusal.facts)
+    return row.build_cell_error(field_id, f"error.{refusal.code}", **params)
 
 
 def find_long_or_unprintable_cells(row: SpreadsheetEntry) -> Iterator[CellError]:
-    for column, text in row.values.items():
-        most = MAX_TEXT_LENGTH if column == "summary" else MAX_LINE_LENGTH
-        if len(text) > most:
-            yield row.build_cell_error(column, "fault.text_too_long", most=str(most))
+    for field_id, text in row.values.items():
+        max_length = MAX_TEXT_LENGTH if field_id == "summary" else MAX_LINE_LENGTH
+        if len(text) > max_length:
+            yield row.build_cell_error(field_id, "fault.text_too_long", most=str(max_length))
         elif UNPRINTABLE.search(text):
-            yield row.build_cell_error(column, "fault.text_unprintable")
+            yield row.build_cell_error(field_id, "fault.text_unprintable")
 
 
-def find_all_caps_name_errors(row: SpreadsheetEntry, column: str, *, is_person: bool = False) -> Iterator[CellError]:
+def find_all_caps_name_errors(row: SpreadsheetEntry, field_id: str, *, is_person: bool = False) -> Iterator[CellError]:
     """Yield an error if the name in a cell is typed all in capitals."""
-    name = row.values[column]
-    better = fix_all_caps(name, is_person=is_person)
-    if better != name:
-        yield row.build_cell_error(column, "fault.in_capitals", better=better)
+    name = row.values[field_id]
+    suggested_name = fix_all_caps(name, is_person=is_person)
+    if suggested_name != name:
+        yield row.build_cell_error(field_id, "fault.in_capitals", better=suggested_name)
 
 
-def find_unprintable_name_errors(ctx: ImportContext, row: SpreadsheetEntry, *columns: str) -> Iterator[CellError]:
+def find_unprintable_name_errors(ctx: ImportContext, row: SpreadsheetEntry, *field_ids: str) -> Iterator[CellError]:
     """Yield an error for each name in a row that cannot be printed on a paper."""
-    for column in columns:
+    for field_id in field_ids:
         try:
-            ctx.check_name(row.values[column])
+            ctx.check_name(row.values[field_id])
         except (CharacterUnprintable, NameHasLineBreak) as refusal:
-            yield row.build_cell_error(column, f"error.{refusal.code}", **refusal.facts)
+            yield row.build_cell_error(field_id, f"error.{refusal.code}", **refusal.facts)
 
 
 MAX_FOREGROUND_IMPORT = 100
@@ -203,11 +203,11 @@ MAX_FOREGROUND_IMPORT = 100
 
 async def run_import_steps(
     ctx: ImportContext,
-    kind: str,
+    import_kind: str,
     key: str,
     steps: Sequence[ImportStep],
-    papers: tuple[DocumentReference, ...],
-    next_page: str,
+    files: tuple[DocumentReference, ...],
+    next_url: str,
 ) -> Receipt | BulkAct | None:
     """Run the import steps in order, in the background if there are many.
 
@@ -218,18 +218,18 @@ async def run_import_steps(
         receipts = [await step.run(key) for step in steps]
         return receipts[-1] if receipts else None
 
-    if kind == "people":  # a background task cannot ask for the passkey
+    if import_kind == "people":  # a background task cannot ask for the passkey
         account_procedure.PROCEDURE.check_proved(ctx.actor)
-    names = {str(index): step.names[0] for index, step in enumerate(steps)}
+    names_by_step_index = {str(index): step.names[0] for index, step in enumerate(steps)}
     bulk_act = BulkAct(
         id=derive_bulk_act_id(ctx.actor.account_id, key),
         account_id=ctx.actor.account_id,
-        act=f"enter_{kind}",
-        case_ids=tuple(names),
-        back=next_page,
+        act=f"enter_{import_kind}",
+        case_ids=tuple(names_by_step_index),
+        back=next_url,
         beat_at=datetime.now(UTC),
-        names=names,
-        papers=papers,
+        names=names_by_step_index,
+        papers=files,
     )
     await ctx.bulk_acts.start_bulk_act(bulk_act, lambda index, _: steps[int(index)].run(key), concurrency=1)
     return bulk_act
@@ -238,7 +238,7 @@ async def run_import_steps(
 def summarize_steps_for_preview(ctx: ImportContext, plan: ImportPlan) -> Iterator[tuple[str, str]]:
     """Yield the preview rows: each kind of step with its count and names."""
     names_by_kind: dict[str, list[str]] = {}
-    doubtful_names = {doubt.name for doubt in plan.doubts if not doubt.answer}
+    doubtful_names = {ambiguous_name.name for ambiguous_name in plan.ambiguous_names if not ambiguous_name.answer}
     for step in plan.steps:
         if certain_names := [name for name in step.names if name not in doubtful_names]:
             names_by_kind.setdefault(step.kind, []).extend(certain_names)
@@ -250,22 +250,22 @@ def summarize_steps_for_preview(ctx: ImportContext, plan: ImportPlan) -> Iterato
         )
     if plan.skipped_blocs:
         yield ctx.say("list.skipped_blocs"), "; ".join(plan.skipped_blocs)
-    if plan.known or not names_by_kind:
-        yield ctx.say("list_step.known"), str(len(plan.known))
+    if plan.unchanged_origins or not names_by_kind:
+        yield ctx.say("list_step.known"), str(len(plan.unchanged_origins))
 
 
-def format_grouped_cell_errors(ctx: Translator, faults: Iterable[CellError]) -> list[str]:
+def format_grouped_cell_errors(ctx: Translator, errors: Iterable[CellError]) -> list[str]:
     """Format each distinct error once, with the cells in which it occurs."""
-    places_by_message: dict[str, list[str]] = {}
-    for fault in faults:
-        places_by_message.setdefault(ctx.say(fault.sentence, **fault.facts), []).append(
-            format_cell_ref(ctx, fault.place)
+    cell_refs_by_message: dict[str, list[str]] = {}
+    for error in errors:
+        cell_refs_by_message.setdefault(ctx.say(error.sentence, **error.facts), []).append(
+            format_cell_ref(ctx, error.place)
         )
     cells_by_message = {
-        message: join_first_names_and_count_rest(ctx, list(dict.fromkeys(cells)), MAX_CELLS_SHOWN)
-        for message, cells in places_by_message.items()
+        message: join_first_names_and_count_rest(ctx, list(dict.fromkeys(cell_refs)), MAX_CELLS_SHOWN)
+        for message, cell_refs in cell_refs_by_message.items()
     }
-    return [": ".join(filter(None, (cells, message))) for message, cells in cells_by_message.items()]
+    return [": ".join(filter(None, (cell_refs, message))) for message, cell_refs in cells_by_message.items()]
 
 
 MAX_CELLS_SHOWN = 5

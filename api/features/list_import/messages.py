@@ -14,8 +14,8 @@ class Localized:
         """All languages in which a spreadsheet may be written, the user's first."""
         return sorted(LANGUAGES, key=lambda language: language != self.language)
 
-    def say(self, key: str, /, **facts: object) -> str:
-        return self.wording.format_message(self.language, key, **facts)
+    def say(self, key: str, /, **params: object) -> str:
+        return self.wording.format_message(self.language, key, **params)
 
     def get_label(self, vocabulary: str, code: object) -> str:
         return self.wording.get_label(self.language, vocabulary, str(code))

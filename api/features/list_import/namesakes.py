@@ -94,14 +94,14 @@ class RowMatcher:
 
         unlisted_records = [record for record in match.matches if record.id not in self._matched_record_ids]
         for number, record in enumerate(unlisted_records, 1):
-            text = description if number == 1 else f"{description} ({number})"
-            answer = self._answers.get(text, "")
+            question_text = description if number == 1 else f"{description} ({number})"
+            answer = self._answers.get(question_text, "")
             if answer not in {record.id, NEW}:
                 answer = ""
             posts = self._posts[record.id]
             record_description = describe_record(record, job_title=posts[-1] if posts else "")
-            self.questions[text] = AmbiguousName(
-                name=text, code=record.id, known=record_description, answer=answer, is_nominee=True
+            self.questions[question_text] = AmbiguousName(
+                name=question_text, code=record.id, existing_name=record_description, answer=answer, is_nominee=True
             )
             if not answer:
                 return None
@@ -129,27 +129,27 @@ def label_nominees(candidatures: Sequence[Candidature]) -> dict[str, str]:
 
     labels = {}
     for namesakes in namesakes_by_name.values():
-        details_by_subject_id = {
-            subject_id: (
+        details_by_record_id = {
+            record_id: (
                 nominee.particulars.address,
                 format_birth(nominee.birth),
                 nominee.staff_number,
                 nominee.particulars.post,
             )
-            for subject_id, nominee in namesakes.items()
+            for record_id, nominee in namesakes.items()
         }
-        for subject_id, nominee in namesakes.items():
-            details = _list_distinguishing_details(subject_id, details_by_subject_id)
-            labels[subject_id] = f"{nominee.subject_name} ({', '.join(details)})" if details else nominee.subject_name
+        for record_id, nominee in namesakes.items():
+            details = _list_distinguishing_details(record_id, details_by_record_id)
+            labels[record_id] = f"{nominee.subject_name} ({', '.join(details)})" if details else nominee.subject_name
     return labels
 
 
-def _list_distinguishing_details(subject_id: str, details_by_subject_id: Mapping[str, Sequence[str]]) -> list[str]:
+def _list_distinguishing_details(record_id: str, details_by_record_id: Mapping[str, Sequence[str]]) -> list[str]:
     """List each of a nominee's details that rules out a namesake whom the earlier details did not."""
-    rival_ids = details_by_subject_id.keys() - {subject_id}
+    rival_ids = details_by_record_id.keys() - {record_id}
     distinguishing_details = []
-    for position, detail in enumerate(details_by_subject_id[subject_id]):
-        remaining_ids = {rival_id for rival_id in rival_ids if details_by_subject_id[rival_id][position] == detail}
+    for position, detail in enumerate(details_by_record_id[record_id]):
+        remaining_ids = {rival_id for rival_id in rival_ids if details_by_record_id[rival_id][position] == detail}
         if detail and len(remaining_ids) < len(rival_ids):
             distinguishing_details.append(detail)
         rival_ids = remaining_ids

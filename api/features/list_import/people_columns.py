@@ -7,7 +7,7 @@ from functools import partial
 
 from api.features.list_import.context import ImportContext
 from api.features.list_import.proposal_columns import NAME_HEADINGS, NAME_PARTS, NAME_PATTERN
-from suyton.adapters.spreadsheets.headings import Clues, normalize_heading_text
+from suyton.adapters.spreadsheets.headings import ColumnPatterns, normalize_heading_text
 from suyton.adapters.spreadsheets.spreadsheet_format import Column, FindCode, RowPart, SpreadsheetFormat
 from suyton.adapters.spreadsheets.user_mapping import SpreadsheetMapping
 from suyton.domain.accounts.state import Office
@@ -31,6 +31,7 @@ from suyton.domain.text.phrases import (
 )
 
 _COMMITTEE = "(ubnd|ủy ban nhân dân) (tỉnh|thành phố)"
+"""The People's Committee of a province or city."""
 _WORKPLACES: dict[str, str] = {
     Role.CHAIRMAN: _COMMITTEE,
     Role.VICE_CHAIRMAN: _COMMITTEE,
@@ -39,23 +40,33 @@ _WORKPLACES: dict[str, str] = {
 }
 """Where the holders of these roles work. The clerk of a department is not the province's clerk."""
 _ROLE_SEPARATOR = re.compile(r"\s*[;,/+\n]\s*(?:kiêm )?| (?:và|kiêm) ")
+"""Punctuation, “and” or “concurrently”."""
+
+_LOGIN_HEADING = "(tên )?(tài khoản|đăng nhập)|user ?name"
+"""Account or login name."""
+_ROLE_HEADING = "vai trò|(phân |nhóm )?quyền|chức (danh|vụ) (trong )?hội đồng"
+"""Role, permission, or position in the council."""
+_UNIT_HEADING = "(tên )?(đơn vị|cơ quan)|nơi công tác"
+"""Unit, agency or place of work."""
+_STANDING_MEMBER = "thường trực"
+"""“Standing”, as in a standing member of the council."""
 
 
-def format_role_and_scope(ctx: ImportContext, office: Office) -> str:
-    return f"{ctx.get_label('role', office.role)}, {ctx.name_lookup.get_role_scope_name(office.role, office.scope_id)}"
+def format_role_and_scope(ctx: ImportContext, role_at_scope: Office) -> str:
+    return f"{ctx.get_label('role', role_at_scope.role)}, {ctx.name_lookup.get_role_scope_name(role_at_scope.role, role_at_scope.scope_id)}"
 
 
 def list_template_columns(ctx: ImportContext) -> list[Column]:
     """List the template's columns, in which one drop-down gives both role and unit."""
-    name, login, role, _ = _list_staff_spreadsheet_columns(ctx)
-    offices = ctx.name_lookup.list_assignable_roles(ctx.get_staff_user_province_id())
-    choices = {format_role_and_scope(ctx, office): str(office) for office in offices}
-    return [name, login, replace(role, choices=choices)]
+    name_column, login_column, role_column, _ = _list_staff_spreadsheet_columns(ctx)
+    roles_at_scope = ctx.name_lookup.list_assignable_roles(ctx.get_staff_user_province_id())
+    choices = {format_role_and_scope(ctx, role_at_scope): str(role_at_scope) for role_at_scope in roles_at_scope}
+    return [name_column, login_column, replace(role_column, choices=choices)]
 
 
 def _list_staff_spreadsheet_columns(ctx: ImportContext) -> list[Column]:
     province_id = ctx.get_staff_user_province_id()
-    roles = dict.fromkeys(office.role for office in ctx.name_lookup.list_assignable_roles(province_id))
+    roles = dict.fromkeys(role_at_scope.role for role_at_scope in ctx.name_lookup.list_assignable_roles(province_id))
     roles |= dict.fromkeys(sorted(UNIT_LEVEL_ROLES))  # understood even before the province has a unit
     roles_by_label: dict[str, str] = {}
     for language in ctx.languages:
@@ -81,12 +92,12 @@ def _list_staff_spreadsheet_columns(ctx: ImportContext) -> list[Column]:
             ctx.say("page.people.name"),
             width=36,
             is_needed=True,
-            also_headed=NAME_HEADINGS,
-            clues=Clues(pattern=NAME_PATTERN, parts=NAME_PARTS, recognize=is_person_rather_than_unit),
+            other_headings=NAME_HEADINGS,
+            column_patterns=ColumnPatterns(
+                pattern=NAME_PATTERN, parts=NAME_PARTS, recognize=is_person_rather_than_unit
+            ),
         ),
-        Column(
-            "login", ctx.say("field.login"), width=24, clues=Clues(pattern="(tên )?(tài khoản|đăng nhập)|user ?name")
-        ),
+        Column("login", ctx.say("field.login"), width=24, column_patterns=ColumnPatterns(pattern=_LOGIN_HEADING)),
         Column(
             "office",
             ctx.say("field.office"),
@@ -94,8 +105,8 @@ def _list_staff_spreadsheet_columns(ctx: ImportContext) -> list[Column]:
             choices=roles_by_label,
             is_needed=True,
             guess=partial(_guess_role, roles_by_label),
-            clues=Clues(
-                pattern="vai trò|(phân |nhóm )?quyền|chức (danh|vụ) (trong )?hội đồng",
+            column_patterns=ColumnPatterns(
+                pattern=_ROLE_HEADING,
                 recognize=guess_user_role,
                 read_label=guess_user_role,
             ),
@@ -105,12 +116,12 @@ def _list_staff_spreadsheet_columns(ctx: ImportContext) -> list[Column]:
             "unit",
             ctx.say("page.unit"),
             choices=unit_ids_by_name,
-            also_headed=("Đơn vị công tác",),
+            other_headings=("Đơn vị công tác",),
             guess=guess_unit,
             is_remembered=False,
             derived_from="office",
-            clues=Clues(
-                pattern="(tên )?(đơn vị|cơ quan)|nơi công tác",
+            column_patterns=ColumnPatterns(
+                pattern=_UNIT_HEADING,
                 # A name in capitals is the letterhead of whoever wrote the list.
                 read_label=lambda label: "" if label.isupper() else known_names.find_code_by_name(label),
                 spans_rows=True,
@@ -131,42 +142,44 @@ def _guess_role(roles_by_label: Mapping[str, str], text: str) -> str:
 
 def build_staff_spreadsheet_format(ctx: ImportContext, mapping: SpreadsheetMapping) -> SpreadsheetFormat:
     columns = _list_staff_spreadsheet_columns(ctx)
-    role_column = columns[2]
-    offices = ctx.name_lookup.list_assignable_roles(ctx.get_staff_user_province_id())
+    _, _, role_column, _ = columns
+    roles_at_scope = ctx.name_lookup.list_assignable_roles(ctx.get_staff_user_province_id())
     scope_names_by_role = {
-        office.role.value: normalize_heading_text(ctx.name_lookup.get_role_scope_name(office.role, office.scope_id))
-        for office in offices
+        role_at_scope.role.value: normalize_heading_text(
+            ctx.name_lookup.get_role_scope_name(role_at_scope.role, role_at_scope.scope_id)
+        )
+        for role_at_scope in roles_at_scope
     }
 
-    def normalise_staff_row(texts: dict[str, str], find_code: FindCode) -> None:
+    def normalise_staff_row(texts_by_field: dict[str, str], find_code: FindCode) -> None:
         """Sort a row's texts into name, role and unit, and keep the unit only for a role that is held in a unit."""
-        person = split_person_cell(texts["name"])
-        texts["name"] = fix_all_caps(person.name, is_person=True) if mapping.fix_capitals else person.name
+        person = split_person_cell(texts_by_field["name"])
+        texts_by_field["name"] = fix_all_caps(person.name, is_person=True) if mapping.fix_capitals else person.name
         end_of_post = re.split("[,:] | [-–] ", person.post)[-1]
         if guess_user_role(end_of_post) and end_of_post != person.post:
             # The name's cell ends with the role, as in “name, post - role”.
-            texts["office"] = texts["office"] or end_of_post
+            texts_by_field["office"] = texts_by_field["office"] or end_of_post
         elif is_unit_name(person.post):
-            texts["unit"] = texts["unit"] or person.post
+            texts_by_field["unit"] = texts_by_field["unit"] or person.post
 
-        role_text, workplace = _split_role_and_workplace(role_column, texts["office"])
-        workplace = workplace or texts["unit"]
-        texts["unit"] = workplace
+        role_text, workplace = _split_role_and_workplace(role_column, texts_by_field["office"])
+        workplace = workplace or texts_by_field["unit"]
+        texts_by_field["unit"] = workplace
 
         role = find_code("office", role_text)
-        workplace_words = normalize_heading_text(workplace)
+        workplace_phrase = normalize_heading_text(workplace)
         # Some roles belong to one body. Another workplace stays in the role's text, so that it is not overlooked.
         works_elsewhere = (
             role_text
-            and workplace_words
+            and workplace_phrase
             and role in _WORKPLACES
             and not find_all(
-                f"{_WORKPLACES[role]}|{scope_names_by_role[role]}$|^{scope_names_by_role[role]}", workplace_words
+                f"{_WORKPLACES[role]}|{scope_names_by_role[role]}$|^{scope_names_by_role[role]}", workplace_phrase
             )
         )
-        texts["office"] = f"{role_text}, {workplace}" if works_elsewhere else role_text
-        if not is_held_at_unit(find_code("office", texts["office"]), workplace):
-            del texts["unit"]
+        texts_by_field["office"] = f"{role_text}, {workplace}" if works_elsewhere else role_text
+        if not is_held_at_unit(find_code("office", texts_by_field["office"]), workplace):
+            del texts_by_field["unit"]
 
     def is_held_at_unit(role: str, workplace: str) -> bool:
         """Return whether the role's scope is a unit. A reviewer's is the standing body unless the row names a unit."""
@@ -174,17 +187,19 @@ def build_staff_spreadsheet_format(ctx: ImportContext, mapping: SpreadsheetMappi
             return normalize_heading_text(workplace) not in {"", scope_names_by_role[Role.STANDING_OFFICER]}
         return role in UNIT_LEVEL_ROLES
 
-    def split_row_by_role(texts: dict[str, str]) -> list[RowPart]:
-        if " ".join(texts["office"].split()) in mapping.answers.get("office", {}):
-            return [RowPart(texts)]
+    def split_row_by_role(texts_by_field: dict[str, str]) -> list[RowPart]:
+        if " ".join(texts_by_field["office"].split()) in mapping.answers.get("office", {}):
+            return [RowPart(texts_by_field)]
 
-        role_texts = _split_roles(role_column, texts["office"])
+        role_texts = _split_roles(role_column, texts_by_field["office"])
         first_known_text = next((text for text in role_texts if _is_known_role(role_column, text)), None)
         parts = []
         for text in role_texts:
             # Beside a known role, a text that is not understood is probably a job title.
             is_beside_role = first_known_text not in {None, text}
-            parts.append(RowPart(texts | {"office": text}, skippable_field="office" if is_beside_role else None))
+            parts.append(
+                RowPart(texts_by_field | {"office": text}, skippable_field="office" if is_beside_role else None)
+            )
         return parts
 
     return SpreadsheetFormat(
@@ -192,8 +207,8 @@ def build_staff_spreadsheet_format(ctx: ImportContext, mapping: SpreadsheetMappi
         normalise_staff_row,
         expand=split_row_by_role,
         recipient_details=("login",),
-        is_unused=lambda texts, _: not (texts["name"] or texts["login"]),
-        has_doubtful_name=lambda texts, _: has_several_names_or_remark(texts["name"], is_person=True),
+        is_unused=lambda texts_by_field, _: not (texts_by_field["name"] or texts_by_field["login"]),
+        has_doubtful_name=lambda texts_by_field, _: has_several_names_or_remark(texts_by_field["name"], is_person=True),
     )
 
 
@@ -212,7 +227,7 @@ def _split_roles(role_column: Column, text: str) -> list[str]:
 
     def may_name_role(part: str) -> bool:
         words = normalize_phrase(part)
-        if match_start("thường trực", words):
+        if match_start(_STANDING_MEMBER, words):
             return False
         return bool(guess_user_role(part) or (words and not is_unit_name(part)))
 
@@ -220,6 +235,7 @@ def _split_roles(role_column: Column, text: str) -> list[str]:
     later_roles: list[str] = []
     for separator in reversed(list(_ROLE_SEPARATOR.finditer(text[:MAX_PHRASE_LENGTH]))):
         trailing_text = leading_text[separator.end() :]
+        # “Kiêm” means “concurrently”.
         is_between_roles = ";" in separator[0] or "kiêm" in separator[0]  # a comma may begin the workplace
         if names_role(trailing_text) or (is_between_roles and may_name_role(trailing_text)):
             later_roles.insert(0, trailing_text)
@@ -232,9 +248,9 @@ def _split_roles(role_column: Column, text: str) -> list[str]:
     return [leading_text, *later_roles] if later_roles and begins_with_role else [text]
 
 
-def _split_role_and_workplace(roles: Column, text: str) -> tuple[str, str]:
+def _split_role_and_workplace(role_column: Column, text: str) -> tuple[str, str]:
     """Split “Cán bộ đơn vị, Sở Y tế” into role and workplace. Either may contain commas."""
     for separator in list(re.finditer(r", ?| [-–] ", text))[:2]:
-        if roles.find_choice(role := text[: separator.start()]):
+        if role_column.find_choice(role := text[: separator.start()]):
             return role, text[separator.end() :]
     return text, ""

@@ -10,7 +10,7 @@ from typing import Protocol
 
 from api.features.list_import.context import ImportContext
 from suyton.adapters.spreadsheets.column_guesses import PLACES_AND_CONTACTS, TICK
-from suyton.adapters.spreadsheets.headings import Clues, Header
+from suyton.adapters.spreadsheets.headings import ColumnPatterns, Header
 from suyton.adapters.spreadsheets.spreadsheet_format import Column, FindCode, SpreadsheetFormat
 from suyton.adapters.spreadsheets.user_mapping import IGNORED, UNCLEAR_MARK, SpreadsheetMapping
 from suyton.domain.names import fix_all_caps, is_same_name
@@ -34,11 +34,14 @@ from suyton.wording import Language
 NAME = "subject_name"
 NAME_HEADINGS = ("Họ và tên", "Họ tên", "Tên cá nhân")
 NAME_PATTERN = "(cấp bậc |học hàm |học vị |chức danh |và )*họ (và )?tên"
+"""“Full name”, perhaps after a rank or an academic title."""
 NAME_PARTS = "họ( và)?|tên|(họ (và )?)?(tên |chữ )?(đệm|lót)"
+"""Family name, given name or middle name."""
 
 _OTHER_NAMES = f"{PLACES_AND_CONTACTS}|trường"
 """Headings of columns whose names are not those of the nominees."""
-NAME_CLUES = Clues(
+# The headings say “full name”, “name of the collective or person” or “nominee”; the lookalikes name a contact or signer.
+NAME_COLUMN_PATTERNS = ColumnPatterns(
     pattern=(
         f"{NAME_PATTERN}|tên (của )?(tập thể|cá nhân)|(người|đối tượng) (được|đề nghị)"
         "|(tập thể|cá nhân) (và |hoặc )?(cá nhân|tập thể|được|đề nghị)"
@@ -51,29 +54,46 @@ NAME_CLUES = Clues(
         not find_all(_OTHER_NAMES, heading) and nominee_cells.is_person_rather_than_unit(text)
     ),
 )
-AWARD_CLUES = Clues(
+# The headings say “form of commendation”, “title”, “proposed” or “award”.
+AWARD_COLUMN_PATTERNS = ColumnPatterns(
     pattern="hình thức|danh hiệu|đề nghị( khen| tặng| công nhận| xét|$)|(mức|loại) khen|khen thưởng$",
     read_label=award_phrases.get_label_if_names_award,
     split=award_phrases.split_awards,
     skips_earlier_years=True,
     tick_words=("đề nghị",),
 )
-_SUMMARY_CLUES = Clues(
+# The headings say “achievements”, “summary”, “reason” or “content”.
+_SUMMARY_COLUMN_PATTERNS = ColumnPatterns(
     pattern="(tóm tắt |trích ngang |nội dung )?thành tích|tóm tắt|lý do|nội dung|trích yếu",
     recognize=lambda text: (
         text.count(" ") >= 3 and not (job_titles.is_job_title(text) or nominee_cells.is_person_name(text))
     ),
 )
-_AWARDING_BODY_CLUES = Clues(
+# The headings say which level or body awards or decides.
+_AWARDING_BODY_COLUMN_PATTERNS = ColumnPatterns(
     "cấp( khen| đề nghị| trình| quyết định| tặng|$)|(cơ quan|thẩm quyền) (khen|quyết định|tặng)"
 )
-POST_CLUES = Clues(
+# The headings say “post”, “job”, “position”, “profession” or “duties”.
+POST_COLUMN_PATTERNS = ColumnPatterns(
     "chức (vụ|danh)|công việc|vị trí|nghề nghiệp|nhiệm vụ (được|chính|đảm)", recognize=job_titles.is_job_title
 )
 _GROUNDS = "căn cứ|cơ sở đề nghị|điều kiện|tiêu chuẩn|thành tích|lý do"
+"""Basis, condition, standard, achievements or reason."""
 _NO_INITIATIVE = "0|(không|chưa)( có)?( sáng kiến)?|có sáng kiến"
+"""“None”, “not yet” or “has an initiative”: a text that names no initiative."""
 _BIRTH = "((ngày|tháng|năm|và) )+sinh|sinh (ngày|năm)|(ns|ntns)$|(date|year) of birth"
+"""Date or year of birth."""
 _STAFF_NUMBER = "(mã( số)?|số hiệu) (cán bộ|công chức|viên chức|nhân viên|cb|nv|cbcc\\w*)|ms(cb|nv)|staff number"
+"""The code or number of an official or employee."""
+
+_HONORIFIC_HEADING = "giới tính|giới$|ông bà|ông$|danh xưng|nam nữ"
+"""Gender, “Mr/Ms” or form of address."""
+_SUBJECT_KIND_HEADING = "loại đối tượng"
+"""Kind of recipient."""
+_WORKPLACE_HEADING = "(tên |thuộc )?(đơn vị|cơ quan)(?! tính)|địa chỉ|nơi (ở|làm)|phòng ban|khoa|trường$"
+"""Unit, agency, address, residence, department, faculty or school."""
+_AWARD_NEEDING_BODY = "bằng khen|cờ thi đua|kỷ niệm chương|chiến sĩ thi đua$"
+"""Certificate of merit, emulation flag, medal or emulation fighter: several bodies give each of these."""
 
 
 class ColumnContext(Protocol):
@@ -87,7 +107,14 @@ class ColumnContext(Protocol):
 
 def build_name_column(ctx: ColumnContext, name_field: str) -> Column:
     headings = *NAME_HEADINGS, "Tập thể, cá nhân", "Tên tập thể"
-    return Column(name_field, ctx.say("list.subject_name"), 30, is_needed=True, also_headed=headings, clues=NAME_CLUES)
+    return Column(
+        name_field,
+        ctx.say("list.subject_name"),
+        width=30,
+        is_needed=True,
+        other_headings=headings,
+        column_patterns=NAME_COLUMN_PATTERNS,
+    )
 
 
 def list_personal_columns(ctx: ColumnContext, name_field: str) -> list[Column]:
@@ -97,25 +124,30 @@ def list_personal_columns(ctx: ColumnContext, name_field: str) -> list[Column]:
         ctx.say("list.birth"),
         parse=partial(read_birth, today=ctx.today),
         not_understood="cell_fault.no_birth",
-        clues=Clues(_BIRTH, parts="(ngày|tháng|năm) sinh", has_subheadings=True),
+        column_patterns=ColumnPatterns(_BIRTH, parts="(ngày|tháng|năm) sinh", has_subheadings=True),
         has_dates=True,
         shown_under=name_field,
     )
     return [
         birth_column,
-        Column("staff_number", ctx.say("field.staff_number"), clues=Clues(_STAFF_NUMBER), shown_under=name_field),
+        Column(
+            "staff_number",
+            ctx.say("field.staff_number"),
+            column_patterns=ColumnPatterns(_STAFF_NUMBER),
+            shown_under=name_field,
+        ),
     ]
 
 
 def build_honorific_column(ctx: ColumnContext, choices: Mapping[str, str], name_field: str) -> Column:
-    clues = Clues(pattern="giới tính|giới$|ông bà|ông$|danh xưng|nam nữ", date_field="birth")
+    column_patterns = ColumnPatterns(pattern=_HONORIFIC_HEADING, date_field="birth")
     return Column(
         "honorific",
         ctx.say("field.honorific"),
         width=24,
         choices=choices,
         guess=_guess_honorific,
-        clues=clues,
+        column_patterns=column_patterns,
         shown_under=name_field,
     )
 
@@ -135,8 +167,8 @@ def build_subject_kind_column(ctx: ColumnContext, choices: Mapping[str, str], na
         choices=choices,
         guess=partial(_guess_subject_kind, choices.values()),
         not_understood="cell_fault.no_subject_kind",
-        clues=Clues(
-            "loại đối tượng",
+        column_patterns=ColumnPatterns(
+            _SUBJECT_KIND_HEADING,
             recognize=nominee_cells.read_subject_kind_label,
             read_label=nominee_cells.read_subject_kind_label,
         ),
@@ -183,7 +215,7 @@ def list_proposal_columns(
             width=30,
             choices=occupation_choices,
             guess=job_titles.guess_occupation,
-            clues=Clues(recognize=occupation_choices.get),
+            column_patterns=ColumnPatterns(recognize=occupation_choices.get),
             derived_from="post",
             asks_if_empty=True,
         ),
@@ -194,15 +226,15 @@ def list_proposal_columns(
             choices=build_choices("award", (rule.id for rule in rules)),
             is_needed=True,
             guess=award_phrases.guess_award,
-            clues=AWARD_CLUES,
+            column_patterns=AWARD_COLUMN_PATTERNS,
             asks_if_empty=True,
         ),
         Column(
             "summary",
             ctx.say("list.summary"),
             width=70,
-            also_headed=("Tóm tắt thành tích", "Thành tích"),
-            clues=_SUMMARY_CLUES,
+            other_headings=("Tóm tắt thành tích", "Thành tích"),
+            column_patterns=_SUMMARY_COLUMN_PATTERNS,
             asks_if_empty=True,
         ),
         Column("initiatives", ctx.say("list.initiatives"), width=40, shown_under="summary"),
@@ -245,15 +277,20 @@ def _list_particulars_columns(
 ) -> list[Column]:
     return [
         build_honorific_column(ctx, build_choices("honorific", Honorific), NAME),
-        Column("post", ctx.say("field.post"), width=24, clues=POST_CLUES, has_names=True, shown_under=NAME),
+        Column(
+            "post",
+            ctx.say("field.post"),
+            width=24,
+            column_patterns=POST_COLUMN_PATTERNS,
+            has_names=True,
+            shown_under=NAME,
+        ),
         Column(
             "address",
             ctx.say("field.address"),
             width=24,
-            also_headed=("Đơn vị công tác", "Nơi công tác"),
-            clues=Clues(
-                "(tên |thuộc )?(đơn vị|cơ quan)(?! tính)|địa chỉ|nơi (ở|làm)|phòng ban|khoa|trường$", spans_rows=True
-            ),
+            other_headings=("Đơn vị công tác", "Nơi công tác"),
+            column_patterns=ColumnPatterns(_WORKPLACE_HEADING, spans_rows=True),
             has_names=True,
             shown_under=NAME,
         ),
@@ -261,7 +298,7 @@ def _list_particulars_columns(
             "printed_details",
             ctx.say("field.printed_details"),
             width=30,
-            also_headed=("Nội dung in sau tên", "Words printed after the name"),
+            other_headings=("Nội dung in sau tên", "Words printed after the name"),
             shown_under=NAME,
         ),
         Column("nationality", ctx.say("field.nationality"), width=24, shown_under=NAME),
@@ -295,7 +332,12 @@ def build_proposal_spreadsheet_format(
     if any(column.id == "post" for column in columns):  # these only tell namesakes apart, so the template lacks them
         columns += list_personal_columns(ctx, NAME)
     columns.append(
-        Column("giver", ctx.say("history_column.decided_by"), clues=_AWARDING_BODY_CLUES, shown_under="award_id")
+        Column(
+            "giver",
+            ctx.say("history_column.decided_by"),
+            column_patterns=_AWARDING_BODY_COLUMN_PATTERNS,
+            shown_under="award_id",
+        )
     )
 
     columns_by_id = {column.id: column for column in columns}
@@ -311,47 +353,51 @@ def build_proposal_spreadsheet_format(
 
 
 def _ignore_grounds(
-    header: Header, samples: Mapping[int, Sequence[str]], fields: Mapping[int, str], titles: Mapping[str, str]
+    header: Header,
+    samples_by_column: Mapping[int, Sequence[str]],
+    fields_by_column: Mapping[int, str],
+    title_values: Mapping[str, str],
 ) -> dict[int, str]:
     """Ignore award columns that list earlier awards as grounds, such as “Căn cứ” or “Danh hiệu năm 2025”.
 
     A column is ignored only if none of its sampled cells names the award that the spreadsheet's title proposes.
     """
-    title = titles.get("award_id", "")
+    title = title_values.get("award_id", "")
     proposed_award_id = award_phrases.guess_award(title) if count_awards(title) == 1 else ""
 
     def is_grounds(column: int) -> bool:
-        words = header.normalize_heading(column)
-        award_ids = {award_phrases.guess_award(cell) for cell in samples.get(column, ())} - {""}
-        is_of_a_year = find_all(r"20\d\d", words) and not find_all("đề nghị", words)
-        return bool(award_ids and proposed_award_id not in award_ids and (is_of_a_year or find_all(_GROUNDS, words)))
+        phrase = header.normalize_heading(column)
+        award_ids = {award_phrases.guess_award(cell) for cell in samples_by_column.get(column, ())} - {""}
+        # “Đề nghị” means “proposed”.
+        is_of_a_year = find_all(r"20\d\d", phrase) and not find_all("đề nghị", phrase)
+        return bool(award_ids and proposed_award_id not in award_ids and (is_of_a_year or find_all(_GROUNDS, phrase)))
 
     return {
         column: IGNORED
-        for column, field_id in fields.items()
+        for column, field_id in fields_by_column.items()
         if proposed_award_id and field_id == "award_id" and is_grounds(column)
     }
 
 
-def _add_body_to_award(award: str, awarding_body: str, find_code: FindCode) -> str:
+def _add_body_to_award(award_text: str, awarding_body: str, find_code: FindCode) -> str:
     """Append the awarding body to an award's name if needed. If the two conflict, join them with `UNCLEAR_MARK`."""
-    words = award_phrases.normalize_award_phrase(award)
-    name_match = match_start("bằng khen|cờ thi đua|kỷ niệm chương|chiến sĩ thi đua$", words)
+    phrase = award_phrases.normalize_award_phrase(award_text)
+    name_match = match_start(_AWARD_NEEDING_BODY, phrase)
     if not (name_match and awarding_body):
-        return award
-    if name_match[0] == words:
-        return f"{award} {awarding_body}"
-    is_same_award = award_phrases.guess_award(f"{name_match[0]} {awarding_body}") == find_code("award_id", award)
-    return award if is_same_award else award + UNCLEAR_MARK + awarding_body
+        return award_text
+    if name_match[0] == phrase:
+        return f"{award_text} {awarding_body}"
+    is_same_award = award_phrases.guess_award(f"{name_match[0]} {awarding_body}") == find_code("award_id", award_text)
+    return award_text if is_same_award else award_text + UNCLEAR_MARK + awarding_body
 
 
-def _has_doubtful_name(texts: Mapping[str, str], find_code: FindCode) -> bool:
-    is_person = find_code("subject_kind", texts["subject_kind"]) == SubjectKind.INDIVIDUAL
-    return nominee_cells.has_several_names_or_remark(texts["subject_name"], is_person=is_person)
+def _has_doubtful_name(texts_by_field: Mapping[str, str], find_code: FindCode) -> bool:
+    is_person = find_code("subject_kind", texts_by_field["subject_kind"]) == SubjectKind.INDIVIDUAL
+    return nominee_cells.has_several_names_or_remark(texts_by_field["subject_name"], is_person=is_person)
 
 
-def _row_lacks_award_and_summary(texts: Mapping[str, str], mapped: Collection[str]) -> bool:
-    return "award_id" in mapped and not (texts["award_id"] or texts["summary"])
+def _row_lacks_award_and_summary(texts_by_field: Mapping[str, str], mapped_fields: Collection[str]) -> bool:
+    return "award_id" in mapped_fields and not (texts_by_field["award_id"] or texts_by_field["summary"])
 
 
 @dataclass(frozen=True)
@@ -363,40 +409,44 @@ class _ProposalRefiner:
     columns: Mapping[str, Column]
     fix_capitals: bool
 
-    def normalise_row(self, texts: dict[str, str], find_code: FindCode) -> None:
-        """Rewrite a row's ``texts`` (by field id) in place, so that the award and the nominee can be parsed."""
-        texts["award_id"] = _add_body_to_award(texts["award_id"], texts["giver"], find_code)
-        rule = self.awards.get(find_code("award_id", texts["award_id"]))
-        initiatives_text = texts.get("initiatives", "")
+    def normalise_row(self, texts_by_field: dict[str, str], find_code: FindCode) -> None:
+        """Rewrite a row's ``texts_by_field`` (by field id) in place, so that the award and the nominee can be parsed."""
+        texts_by_field["award_id"] = _add_body_to_award(texts_by_field["award_id"], texts_by_field["giver"], find_code)
+        rule = self.awards.get(find_code("award_id", texts_by_field["award_id"]))
+        initiatives_text = texts_by_field.get("initiatives", "")
         if TICK.fullmatch(initiatives_text) or match_whole(_NO_INITIATIVE, normalize_phrase(initiatives_text)):
-            texts["initiatives"] = ""
+            texts_by_field["initiatives"] = ""
 
-        stated_kind = find_code("subject_kind", texts["subject_kind"]) if texts["subject_kind"] else ""
-        is_kind_understood_or_blank = stated_kind or not texts["subject_kind"]
+        stated_kind = (
+            find_code("subject_kind", texts_by_field["subject_kind"]) if texts_by_field["subject_kind"] else ""
+        )
+        is_kind_understood_or_blank = stated_kind or not texts_by_field["subject_kind"]
         if is_kind_understood_or_blank:
-            inferred_kind = self._read_subject_kind(texts[NAME], texts.get("post", ""), rule, stated_kind)
-            texts["subject_kind"] = choose_subject_kind_text(texts[NAME], inferred_kind)
+            inferred_kind = self._read_subject_kind(
+                texts_by_field[NAME], texts_by_field.get("post", ""), rule, stated_kind
+            )
+            texts_by_field["subject_kind"] = choose_subject_kind_text(texts_by_field[NAME], inferred_kind)
 
-        kind = find_code("subject_kind", texts["subject_kind"])
-        if kind == SubjectKind.INDIVIDUAL and "occupation" in texts:
-            self._normalise_individual_row(texts, find_code)
+        subject_kind = find_code("subject_kind", texts_by_field["subject_kind"])
+        if subject_kind == SubjectKind.INDIVIDUAL and "occupation" in texts_by_field:
+            self._normalise_individual_row(texts_by_field, find_code)
         else:
-            self._normalise_collective_row(texts, rule, kind)
+            self._normalise_collective_row(texts_by_field, rule, subject_kind)
 
-        if is_same_name(texts["address"], self.unit_name) and self._prints_unit(
-            texts[NAME], kind, texts.get("post", "")
+        if is_same_name(texts_by_field["address"], self.unit_name) and self._prints_unit(
+            texts_by_field[NAME], subject_kind, texts_by_field.get("post", "")
         ):
-            texts["address"] = ""
+            texts_by_field["address"] = ""
         if self.fix_capitals:
-            texts[NAME] = fix_all_caps(texts[NAME], is_person=kind in NON_UNIT_SUBJECT_KINDS)
+            texts_by_field[NAME] = fix_all_caps(texts_by_field[NAME], is_person=subject_kind in NON_UNIT_SUBJECT_KINDS)
 
         # Some awards also need the name of a state order, such as the Labour Order, third class.
-        if texts.get("state_order") == "":
+        if texts_by_field.get("state_order") == "":
             if not (rule and requires_state_order(rule)):
-                del texts["state_order"]
-            elif not self.columns["award_id"].find_choice(texts["award_id"]):
+                del texts_by_field["state_order"]
+            elif not self.columns["award_id"].find_choice(texts_by_field["award_id"]):
                 # The award's cell is not one of the standard labels, so its text is taken as the order's name.
-                texts["state_order"] = texts["award_id"]
+                texts_by_field["state_order"] = texts_by_field["award_id"]
 
     def _read_subject_kind(self, name: str, post: str, rule: AwardRule | None, stated_kind: str) -> Reading:
         """Infer the kind of nominee from the name and post, preferring a kind that the award allows."""
@@ -424,29 +474,31 @@ class _ProposalRefiner:
             return Read(kind)
         return Read(allowed_kinds[0])
 
-    def _normalise_individual_row(self, texts: dict[str, str], find_code: FindCode) -> None:
+    def _normalise_individual_row(self, texts_by_field: dict[str, str], find_code: FindCode) -> None:
         """Sort the texts of a person's row into name, honorific, post, workplace (``address``) and occupation."""
-        person = nominee_cells.split_person_cell(texts[NAME])
-        texts[NAME] = person.name
-        texts["honorific"] = texts["honorific"] or person.honorific
+        person = nominee_cells.split_person_cell(texts_by_field[NAME])
+        texts_by_field[NAME] = person.name
+        texts_by_field["honorific"] = texts_by_field["honorific"] or person.honorific
 
         post = person.post
         if post and not job_titles.is_job_title(post):
-            texts["address"] = texts["address"] or post.replace("\n", ", ")
+            texts_by_field["address"] = texts_by_field["address"] or post.replace("\n", ", ")
             post = ""
-        post = (post if texts["post"] in post else texts["post"]).replace("\n", ", ")
+        post = (post if texts_by_field["post"] in post else texts_by_field["post"]).replace("\n", ", ")
 
         if self.columns["occupation"].find_choice(post):
-            texts["occupation"] = texts["occupation"] or post
+            texts_by_field["occupation"] = texts_by_field["occupation"] or post
             post = ""
-        if not texts["occupation"]:
+        if not texts_by_field["occupation"]:
             # A job title such as “Giám đốc” (director) shows the occupation only together with the workplace.
-            post_with_workplace = f"{post}, {texts['address'] or self.unit_name}"
-            needs_place = job_titles.is_job_title(post) and not find_code("occupation", post)
-            texts["occupation"] = post_with_workplace if needs_place else post
+            post_with_workplace = f"{post}, {texts_by_field['address'] or self.unit_name}"
+            needs_workplace = job_titles.is_job_title(post) and not find_code("occupation", post)
+            texts_by_field["occupation"] = post_with_workplace if needs_workplace else post
 
         bare_post = re.sub(rf"(?i)(,| [-–]) {re.escape(self.unit_name)}$", "", post)
-        texts["post"] = bare_post if self._prints_unit(texts[NAME], SubjectKind.INDIVIDUAL, bare_post) else post
+        texts_by_field["post"] = (
+            bare_post if self._prints_unit(texts_by_field[NAME], SubjectKind.INDIVIDUAL, bare_post) else post
+        )
 
     def _prints_unit(self, name: str, kind: str, post: str) -> bool:
         """Return whether papers name the proposing unit after this nominee even if the row does not."""
@@ -456,10 +508,14 @@ class _ProposalRefiner:
         )
         return line.mentions(self.unit_name)
 
-    def _normalise_collective_row(self, texts: dict[str, str], rule: AwardRule | None, kind: str) -> None:
-        texts["address"] = texts["address"] or texts.get("post", "")  # “Chức vụ, đơn vị công tác”
-        for name in ("occupation", "post", "honorific", "birth", "staff_number"):
-            texts.pop(name, None)
-        is_for_people = rule and rule.id == "advanced_worker" and kind == SubjectKind.COLLECTIVE
+    def _normalise_collective_row(
+        self, texts_by_field: dict[str, str], rule: AwardRule | None, subject_kind: str
+    ) -> None:
+        texts_by_field["address"] = texts_by_field["address"] or texts_by_field.get(
+            "post", ""
+        )  # “Chức vụ, đơn vị công tác”
+        for field_id in ("occupation", "post", "honorific", "birth", "staff_number"):
+            texts_by_field.pop(field_id, None)
+        is_for_people = rule and rule.id == "advanced_worker" and subject_kind == SubjectKind.COLLECTIVE
         if is_for_people and "advanced_labour_collective" in self.awards:
-            texts["award_id"] = "advanced_labour_collective"  # both are shortened to “LĐTT”
+            texts_by_field["award_id"] = "advanced_labour_collective"  # both are shortened to “LĐTT”

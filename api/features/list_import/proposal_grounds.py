@@ -22,7 +22,7 @@ class SpreadsheetGrounds:
         self._answers = answers
         self._sent_paper_kinds = {paper.kind for paper in dossier}
         self._questions: dict[str, Question] = {}
-        self.lacking_papers: dict[str, str] = {}
+        self.ground_names_by_missing_paper: dict[str, str] = {}
         """The papers that a chosen ground needs and the spreadsheet lacks, each with the ground's name."""
 
     def choose_ground(
@@ -63,14 +63,18 @@ class SpreadsheetGrounds:
             label=label,
         )
         question = self._questions.setdefault(question_key, new_question)
-        question.rows += 1
+        question.row_count += 1
         result.questions.append(question)
 
         chosen_ground = next(ground for ground in grounds_by_id.values() if ground.name_vi == question.value)
-        missing_papers = [paper for paper in chosen_ground.evidence if paper not in self._sent_paper_kinds]
-        self.lacking_papers |= dict.fromkeys(missing_papers, labels_by_name[chosen_ground.name_vi])
-        return "" if missing_papers else chosen_ground.id
+        missing_paper_kinds = [
+            paper_kind for paper_kind in chosen_ground.evidence if paper_kind not in self._sent_paper_kinds
+        ]
+        self.ground_names_by_missing_paper |= dict.fromkeys(missing_paper_kinds, labels_by_name[chosen_ground.name_vi])
+        return "" if missing_paper_kinds else chosen_ground.id
 
     def list_warnings(self) -> Iterator[str]:
-        for paper, ground in self.lacking_papers.items():
-            yield self._ctx.say("list.ground_lacks_paper", ground=ground, paper=self._ctx.get_label("paper", paper))
+        for paper_kind, ground_name in self.ground_names_by_missing_paper.items():
+            yield self._ctx.say(
+                "list.ground_lacks_paper", ground=ground_name, paper=self._ctx.get_label("paper", paper_kind)
+            )

@@ -67,10 +67,10 @@ class RowResult:
 class SpreadsheetFindings:
     """The errors, warnings and planned changes for a spreadsheet's entries."""
 
-    faults: list[CellError] = field(default_factory=list)
+    errors: list[CellError] = field(default_factory=list)
     summary: Sequence[tuple[str, str]] = ()
     """Each kind of change, with those whom it concerns."""
-    hashes: Sequence[str] = ()
+    change_hashes: Sequence[str] = ()
     """A hash of each change, by which a confirmation names what its preview showed."""
     results: Mapping[int, RowResult] = field(default_factory=dict)
     """By the entry's position."""
@@ -78,7 +78,7 @@ class SpreadsheetFindings:
     """What the user should know before confirming, though it is no error."""
     similar_names: Sequence[AmbiguousName] = ()
     missing_papers: Sequence[str] = ()
-    recipients: dict[str, int] = field(default_factory=dict)
+    recipient_counts: dict[str, int] = field(default_factory=dict)
     """How many recipients of each kind there are, if only the plan can tell which rows name the same one."""
 
     @property
@@ -88,7 +88,7 @@ class SpreadsheetFindings:
 
     @property
     def is_ready(self) -> bool:
-        return not (self.faults or self.missing_papers or self.has_unresolved_similar_names)
+        return not (self.errors or self.missing_papers or self.has_unresolved_similar_names)
 
 
 @dataclass(kw_only=True)
@@ -99,7 +99,7 @@ class SpreadsheetPlan(SpreadsheetFindings):
     """Carries the plan out under an idempotency key."""
     count_started: Callable[[str], int]
     """Counts the changes that an earlier request with this idempotency key has made or begun."""
-    papers: Sequence[str] = ()
+    required_paper_kinds: Sequence[str] = ()
     """The kinds of paper that must be sent with the spreadsheet."""
     needs_reason: bool = False
     """Whether the spreadsheet goes over an allowance that a reason can excuse."""
@@ -124,23 +124,23 @@ class SpreadsheetReview:
     """A spreadsheet as it was read, and the plan for it."""
 
     request: SpreadsheetImport
-    filled: ParsedSpreadsheet
+    spreadsheet: ParsedSpreadsheet
     plan: SpreadsheetPlan
 
     @property
     def is_ready(self) -> bool:
         return self.request.source.is_given and self.plan.is_ready
 
-    async def differs_from_preview(self, key: str, confirms: Collection[str] | None) -> bool:
-        """Return whether the planned changes differ from the previewed ones, whose hashes are ``confirms``.
+    async def differs_from_preview(self, key: str, confirmed_hashes: Collection[str] | None) -> bool:
+        """Return whether the planned changes differ from the previewed ones, whose hashes are ``confirmed_hashes``.
 
         Return False if there was no preview. On a repeated confirmation, changes that the first one already made
         are missing from the plan, and are not a difference.
         """
-        if confirms is None:
+        if confirmed_hashes is None:
             return False
-        planned_hashes = set(self.plan.hashes)
-        previewed_hashes = set(confirms)
+        planned_hashes = set(self.plan.change_hashes)
+        previewed_hashes = set(confirmed_hashes)
         if not planned_hashes < previewed_hashes:
             return planned_hashes != previewed_hashes
         return len(previewed_hashes - planned_hashes) > await run_in_threadpool(self.plan.count_started, key)
@@ -160,7 +160,7 @@ def dry_run_spreadsheet_import(ctx: ImportContext, request: SpreadsheetImport) -
         check_column_mapping(spreadsheet)
     except FileUnusable as error:
         plan = request.plan(empty_spreadsheet)
-        plan.faults = [CellError("", f"cell_fault.{error.code}", error.facts)]
+        plan.errors = [CellError("", f"cell_fault.{error.code}", error.facts)]
         return SpreadsheetReview(request, spreadsheet, plan)
 
     with ctx.database.read_snapshot():
@@ -175,7 +175,7 @@ def find_other_title_year(spreadsheet: ParsedSpreadsheet, year: int) -> int | No
     years: set[int] = set()
     for table in spreadsheet.tables:
         for row in table.rows:
-            if table.should_be_imported and row.reason in _TITLE_REASONS:
+            if table.should_be_imported and row.skip_reason in _TITLE_REASONS:
                 school_year = read_title_school_year(row.text)
                 years.update([school_year] if school_year else read_title_years(row.text))
     return None if year in years else max(years, default=None)
@@ -187,7 +187,7 @@ def find_rows_of_school_year(spreadsheet: ParsedSpreadsheet, year: int) -> set[t
     for table in spreadsheet.tables:
         is_school_year = False
         for row in table.rows:
-            if row.reason in _TITLE_REASONS and (school_year := read_title_school_year(row.text)):
+            if row.skip_reason in _TITLE_REASONS and (school_year := read_title_school_year(row.text)):
                 is_school_year = school_year == year
             if is_school_year:
                 origins.add((table.mapping.table, row.number))
@@ -207,7 +207,7 @@ def check_column_mapping(spreadsheet: ParsedSpreadsheet) -> None:
     imported_tables = [table for table in spreadsheet.tables if table.should_be_imported]
     if not imported_tables:
         raise FileUnusable("no_table_chosen")
-    if any(name_column.id not in table.columns.values() for table in imported_tables):
+    if any(name_column.id not in table.fields_by_column.values() for table in imported_tables):
         raise FileUnusable("name_column_missing", column=name_column.heading)
 
 
@@ -227,7 +227,7 @@ async def run_reviewed_import(
     request = review.request
     unanswered_names = (similar_name.name for similar_name in plan.similar_names if not similar_name.answer)
     errors = [ctx.say("cell_fault.similar_name", given=name) for name in unanswered_names]
-    errors += format_grouped_cell_errors(ctx, plan.faults)
+    errors += format_grouped_cell_errors(ctx, plan.errors)
     if errors:
         raise ListFaulty(count=str(len(errors)), first=errors[0])
     if plan.missing_papers:
@@ -236,8 +236,10 @@ async def run_reviewed_import(
         raise ListChanged()
 
     result = await plan.start(key)
-    corrections = review.filled.collect_reusable_corrections()
+    corrections = review.spreadsheet.collect_reusable_corrections()
     if corrections.columns or corrections.answers:
-        save = ctx.database.list_mappings.save_import_corrections
-        await run_in_threadpool(save, request.kind, request.owner_id, corrections.columns, corrections.answers)
+        save_corrections = ctx.database.list_mappings.save_import_corrections
+        await run_in_threadpool(
+            save_corrections, request.kind, request.owner_id, corrections.columns, corrections.answers
+        )
     return result

@@ -36,7 +36,7 @@ class SetupImport:
     plan: Callable[[ImportContext, ParsedSpreadsheet], ImportPlan]
     roles: tuple[Role, ...]
     """The roles that may run the import."""
-    next_page: str
+    next_url: str
 
     def is_allowed(self, ctx: ImportContext) -> bool:
         return any(ctx.actor.scopes(role, ctx.now) for role in self.roles)
@@ -49,7 +49,7 @@ SETUP_IMPORTS = {
         build_format=unit_columns.build_unit_spreadsheet_format,
         plan=unit_import.plan_units_import,
         roles=UNIT_MANAGER_ROLES,
-        next_page="/blocs",
+        next_url="/blocs",
     ),
     "people": SetupImport(
         list_template_columns=people_columns.list_template_columns,
@@ -57,65 +57,65 @@ SETUP_IMPORTS = {
         build_format=people_columns.build_staff_spreadsheet_format,
         plan=people_import.plan_people_import,
         roles=(Role.ADMINISTRATOR,),
-        next_page="/people?only=waiting",
+        next_url="/people?only=waiting",
     ),
 }
 
 
-def get_permitted_import_type(ctx: ImportContext, kind: str) -> SetupImport:
+def get_permitted_import_type(ctx: ImportContext, import_kind: str) -> SetupImport:
     """Return a kind of import, or raise Unknown if there is none or the user may not run it."""
-    setup_import = SETUP_IMPORTS.get(kind)
+    setup_import = SETUP_IMPORTS.get(import_kind)
     if setup_import is None or not setup_import.is_allowed(ctx):
-        raise Unknown(noun="list_import", id=kind)
+        raise Unknown(noun="list_import", id=import_kind)
     return setup_import
 
 
-def choose_url_after_import(ctx: ImportContext, kind: str) -> str:
+def choose_url_after_import(ctx: ImportContext, import_kind: str) -> str:
     """Return the URL to go to after an import; after units, an administrator continues setup."""
     is_administrator = ctx.actor.scopes(Role.ADMINISTRATOR, ctx.now)
-    return "/tasks" if kind == "units" and is_administrator else SETUP_IMPORTS[kind].next_page
+    return "/tasks" if import_kind == "units" and is_administrator else SETUP_IMPORTS[import_kind].next_url
 
 
 def prepare_unit_or_staff_import(
-    ctx: ImportContext, kind: str, source: SpreadsheetSource, mapping: SpreadsheetMapping
+    ctx: ImportContext, import_kind: str, source: SpreadsheetSource, mapping: SpreadsheetMapping
 ) -> SpreadsheetImport:
     """Prepare the import of a list of units or people. Raises NotAuthorised."""
-    setup_import = SETUP_IMPORTS[kind]
+    setup_import = SETUP_IMPORTS[import_kind]
     if not setup_import.is_allowed(ctx):
-        raise NotAuthorised(act=f"enter_{kind}", roles=", ".join(setup_import.roles))
+        raise NotAuthorised(act=f"enter_{import_kind}", roles=", ".join(setup_import.roles))
 
     def plan(spreadsheet: ParsedSpreadsheet) -> SpreadsheetPlan:
         rows = spreadsheet.rows
-        faults: list[CellError] = []
+        errors: list[CellError] = []
         for row in rows:
-            faults += row.faults
-            faults += find_long_or_unprintable_cells(row)
+            errors += row.errors
+            errors += find_long_or_unprintable_cells(row)
         if source.is_given and not rows:
-            faults.append(CellError("", "cell_fault.no_rows", {}))
+            errors.append(CellError("", "cell_fault.no_rows", {}))
 
-        import_plan = ImportPlan(faults=faults)
+        import_plan = ImportPlan(errors=errors)
         summary: Sequence[tuple[str, str]] = ()
-        if rows and not faults:
+        if rows and not errors:
             import_plan = setup_import.plan(ctx, spreadsheet)
             summary = list(summarize_steps_for_preview(ctx, import_plan))
 
-        papers = (source.file,) if source.file else ()
-        next_page = choose_url_after_import(ctx, kind)
+        files = (source.file,) if source.file else ()
+        next_url = choose_url_after_import(ctx, import_kind)
         return SpreadsheetPlan(
-            start=lambda key: run_import_steps(ctx, kind, key, import_plan.steps, papers, next_page),
+            start=lambda key: run_import_steps(ctx, import_kind, key, import_plan.steps, files, next_url),
             count_started=lambda key: count_done_steps(ctx, key),
-            faults=import_plan.faults,
+            errors=import_plan.errors,
             summary=summary,
-            hashes=[step.content_hash for step in import_plan.steps],
+            change_hashes=[step.content_hash for step in import_plan.steps],
             warnings=import_plan.warnings,
-            recipients=import_plan.recipients,
-            similar_names=import_plan.doubts,
-            results={} if faults else _describe_row_results(rows, import_plan),
+            recipient_counts=import_plan.recipient_counts,
+            similar_names=import_plan.ambiguous_names,
+            results={} if errors else _describe_row_results(rows, import_plan),
         )
 
     spreadsheet_format = setup_import.build_format(ctx, mapping)
     return SpreadsheetImport(
-        kind=kind,
+        kind=import_kind,
         owner_id=ctx.province_id,
         source=source,
         mapping=mapping,
@@ -125,8 +125,8 @@ def prepare_unit_or_staff_import(
 
 
 def _describe_row_results(rows: Sequence[SpreadsheetEntry], import_plan: ImportPlan) -> dict[int, RowResult]:
-    doubtful_names = {doubt.name for doubt in import_plan.doubts}
-    known_origins = set(import_plan.known)
+    doubtful_names = {ambiguous_name.name for ambiguous_name in import_plan.ambiguous_names}
+    known_origins = set(import_plan.unchanged_origins)
     return {
         position: RowResult(
             note=import_plan.notes.get(row.origin, ""),

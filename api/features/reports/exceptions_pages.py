@@ -28,6 +28,7 @@ router = APIRouter(route_class=SnapshotRoute)
 
 EXPORT_COLUMNS = ("at", "kind", "about", "what", "who", "details", "reason", "undone", "in_book", "case_id")
 EXPORT_BATCH_SIZE = 1000
+EARLIER_YEARS_OFFERED = 3
 
 
 @dataclass(frozen=True)
@@ -36,10 +37,10 @@ class ExceptionRow:
 
     exception: AuditException
     title: str
-    what: str
-    who: str
+    event_label: str
+    author: str
     details: tuple[str, ...]
-    undone: str
+    undone_text: str
 
 
 @router.get("/exceptions")
@@ -49,15 +50,22 @@ def show_exceptions(ctx: SignedIn, cursor: str = "") -> Response:
     kind = _parse_kind(ctx)
     exceptions = find_procedure_departures(ctx.container.database, filters)
     page = exceptions.load_page(kind, cursor)
+
+    date_range = None
+    if filters.days:
+        starts_at, ends_before = filters.days
+        date_range = starts_at.date(), ends_before.date() - timedelta(days=1)
+
     return ctx.render_page(
         "features/reports/exceptions.html",
         filters=filters,
         year=filters.year if filters.period is ExceptionPeriod.AWARD_YEAR else None,
         kind=kind,
-        days=filters.days and (filters.days[0].date(), filters.days[1].date() - timedelta(days=1)),
-        counts=exceptions.count_by_kind(),
+        years=sorted({filters.year, *range(ctx.today.year - EARLIER_YEARS_OFFERED, ctx.today.year + 1)}),
+        date_range=date_range,
+        counts_by_kind=exceptions.count_by_kind(),
         rows=_build_rows(ctx, page.items),
-        further=ctx.build_url_with_params(cursor=page.next_cursor) if page.next_cursor else "",
+        next_page_url=ctx.build_url_with_params(cursor=page.next_cursor) if page.next_cursor else "",
     )
 
 
@@ -73,10 +81,15 @@ def _parse_filter(ctx: PageContext) -> ExceptionFilter:
     year = parse_year(ctx.query_params.get("year", ""))
     period = ExceptionPeriod.AWARD_YEAR if year else ExceptionPeriod.LAST_TWELVE_MONTHS
     since, before = parse_filter_period(ctx.query_params)
-    days = (since, before or start_of_day(ctx.today + timedelta(days=1))) if since and not year else None
+    time_range = (since, before or start_of_day(ctx.today + timedelta(days=1))) if since and not year else None
     unit_id = ctx.query_params.get("unit_id", "")
     return ExceptionFilter(
-        year=year or ctx.today.year, now=ctx.now, visible_to=ctx.visibility, unit_id=unit_id, period=period, days=days
+        year=year or ctx.today.year,
+        now=ctx.now,
+        visible_to=ctx.visibility,
+        unit_id=unit_id,
+        period=period,
+        days=time_range,
     )
 
 
@@ -94,11 +107,11 @@ def _build_export_rows(
                 format_export_time(ctx, exception.at, file_kind),
                 ctx.get_label("exception", exception.kind),
                 row.title,
-                row.what,
-                row.who,
+                row.event_label,
+                row.author,
                 "; ".join(row.details),
                 ctx.translate_stored_reason(exception.reason),
-                row.undone,
+                row.undone_text,
                 exception.entry.sequence if exception.entry else "",
                 exception.chain,
             )
@@ -119,10 +132,10 @@ def _build_rows(ctx: PageContext, exceptions: Sequence[AuditException]) -> list[
         row = ExceptionRow(
             exception=exception,
             title=title,
-            what=event_label,
-            who=author,
+            event_label=event_label,
+            author=author,
             details=tuple(_describe_details(ctx, exception)),
-            undone=ctx.format_undone_by(exception.undone_by),
+            undone_text=ctx.format_undone_by(exception.undone_by),
         )
         rows.append(row)
     return rows

@@ -31,22 +31,24 @@ def list_honours_by_year(
     page = honour_index.read_page(cursor, PAGE_SIZE)
 
     ids_without_recent_award = (
-        subject_id for subject_id, last_year in honour_index.last_years.items() if last_year < since
+        record_id for record_id, last_year in honour_index.last_years_by_record_id.items() if last_year < since
     )
-    lacking_ids = set(filter(ctx.name_lookup.is_unit_active, ids_without_recent_award))
+    unhonoured_ids = set(filter(ctx.name_lookup.is_unit_active, ids_without_recent_award))
     return ctx.render_page(
         "features/reports/honours.html",
-        lacking=[
-            subject_honours for subject_honours in page.items if subject_honours.subject.subject_id in lacking_ids
+        unhonoured=[
+            subject_honours for subject_honours in page.items if subject_honours.subject.subject_id in unhonoured_ids
         ],
-        others=[
-            subject_honours for subject_honours in page.items if subject_honours.subject.subject_id not in lacking_ids
+        honoured=[
+            subject_honours
+            for subject_honours in page.items
+            if subject_honours.subject.subject_id not in unhonoured_ids
         ],
-        lacking_count=len(lacking_ids),
-        others_count=len(honour_index.last_years) - len(lacking_ids),
+        unhonoured_count=len(unhonoured_ids),
+        honoured_count=len(honour_index.last_years_by_record_id) - len(unhonoured_ids),
         next_cursor=page.next_cursor,
         years=years,
-        since=since,
+        since_year=since,
         may_import=bool(ctx.actor.scopes(Role.STANDING_OFFICER, ctx.now)),
         award_id=award_id,
         unit_id=unit_id,

@@ -5,10 +5,11 @@ into the image, with inline styles that the Content Security Policy forbids.
 """
 
 from collections import Counter
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from decimal import Decimal
 from functools import partial
+from itertools import dropwhile
 
 from fastapi import APIRouter
 from starlette.responses import Response
@@ -21,7 +22,7 @@ from api.pages.base.exports import FileKind, export_rows_as_file
 from api.pages.base.form_parsing import parse_year
 from api.pages.base.nomination_filter import OPEN_STATIONS
 from api.web.routing import SnapshotRoute
-from suyton.adapters.features.reports.store import HONOURED_STAGES, Figures, Honoured, OpenCases, Pace
+from suyton.adapters.features.reports.store import HONOURED_STAGES, Figures, Honoured, Month, OpenCases, Pace
 from suyton.adapters.persistence.queries.nomination_filters import NominationFilter
 from suyton.adapters.spreadsheets.cells import Value
 from suyton.domain.ministry_tables import get_reporting_period
@@ -29,56 +30,79 @@ from suyton.domain.rules.award_rules import CommendationKind, SubjectKind
 
 router = APIRouter(route_class=SnapshotRoute)
 
-OWN_COLOURS = {"provincial_certificate_of_merit": "won", "provincial_emulation_flag": "flag"}
+FIXED_COLOURS = {"provincial_certificate_of_merit": "won", "provincial_emulation_flag": "flag"}
 """A certificate of merit is gold and a flag is red, in every year."""
 OTHER_COLOURS = ("green", "blue", "pale")
 """The colours of the other awards, by frequency. If there are more awards, the rest share the last."""
 YEARS_ON_AXIS = 8
+YEARS_AS_CHIPS = 5
 
 
 @dataclass(frozen=True)
 class BarSegment:
     """A segment of a bar, measured in percent of the longest bar."""
 
-    shade: str
+    colour: str
     start: float
     length: float
-    words: str
+    label: str
 
 
 @dataclass(frozen=True)
 class Bar:
     name: str
-    address: str
+    url: str
     total: int | Decimal
-    parts: tuple[BarSegment, ...]
+    segments: tuple[BarSegment, ...]
+
+
+@dataclass(frozen=True)
+class ChartColumn:
+    """A vertical bar, linked to the list that it counts."""
+
+    value: int | None
+    """None if there is no data."""
+    label: str
+    full_label: str
+    url: str
+    is_current: bool = False
 
 
 @router.get("/statistics")
 def show_statistics(ctx: SignedIn) -> Response:
     filters, figures = _load_filtered_statistics(ctx)
     colours_by_award = _assign_award_colours(figures.honoured)
+    award_ids = [*filter(None, colours_by_award), *(group.award_id for group in figures.honoured)]
+    axis_years = _list_years_on_axis(ctx, figures)
+    open_years = () if ctx.past_day else ctx.open_award_years
+    counts_by_year = {year: figures.years.get(year, 0) for year in axis_years}
+    worker_shares = _map_years_to_worker_shares(figures)
+
     return ctx.render_page(
         "features/reports/statistics.html",
         year=filters.year,
         figures=figures,
-        total=sum(group.cases for group in figures.honoured),
+        award_count=sum(group.cases for group in figures.honoured),
         prize_total=ctx.container.case_queries.sum_prizes(replace(filters, stages=HONOURED_STAGES, is_credited=True)),
-        is_narrowed=_has_filters_besides(ctx, "year", "on"),
-        years=_list_years_on_axis(ctx, figures),
-        open_years=[] if ctx.past_day else list(ctx.open_award_years),
-        shades=colours_by_award,
-        by="unit" if filters.bloc_id or filters.unit_id else "bloc",
-        honoured=_build_honour_bars(ctx, filters, figures.honoured, colours_by_award),
-        waiting=_build_waiting_time_bars(ctx, figures.open),
-        pace=_build_processing_time_chart(ctx, figures.pace),
-        worker_shares=_map_years_to_worker_shares(figures),
-        sorts=_count_honours_by_kind(figures.honoured),
-        models=count_exemplars(ctx.container, ctx.province_id, filters.year, ctx.past_day),
-        imported=_count_imported_awards(ctx, filters.year),
+        is_filtered=_has_filters_besides(ctx, "year", "on"),
+        recent_years=sorted({*axis_years[-YEARS_AS_CHIPS:], *open_years, filters.year}),
+        all_years=sorted({*axis_years, *figures.years, filters.year}),
+        award_ids=list(dict.fromkeys(award_ids)),
+        award_columns=_build_year_columns(ctx, counts_by_year, filters.year),
+        late_columns=[] if ctx.past_day else _build_late_month_columns(ctx, figures.late),
+        worker_share_columns=_build_year_columns(ctx, worker_shares, filters.year, occupation="worker"),
+        legend=colours_by_award,
+        grouped_by="unit" if filters.bloc_id or filters.unit_id else "bloc",
+        honour_bars=_build_honour_bars(ctx, filters, figures.honoured, colours_by_award),
+        waiting_bars=_build_waiting_time_bars(ctx, figures.open),
+        processing_time=_build_processing_time_chart(ctx, figures.pace),
+        worker_shares=worker_shares,
+        counts_by_field=_count_honours_by_kind(figures.honoured),
+        exemplar_counts=count_exemplars(ctx.container, ctx.province_id, filters.year, ctx.past_day),
+        imported_counts_by_award=_count_imported_awards(ctx, filters.year),
         province=find_sole_readable_province(ctx),
-        period=get_reporting_period,
-        listed=partial(_build_nomination_index_url, ctx),
+        get_reporting_period=get_reporting_period,
+        build_nominations_url=partial(_build_nomination_index_url, ctx),
     )
 
 
@@ -88,8 +112,8 @@ def _has_filters_besides(ctx: PageContext, *names: str) -> bool:
 
 def _list_years_on_axis(ctx: PageContext, figures: Figures) -> range:
     """List every year from the first award to the year under review, also those without awards."""
-    last = max((*figures.years, min(ctx.year, (ctx.past_day or ctx.today).year)))
-    return range(min((*figures.years, figures.year)), last + 1)[-YEARS_ON_AXIS:]
+    last_year = max((*figures.years, min(ctx.year, (ctx.past_day or ctx.today).year)))
+    return range(min((*figures.years, figures.year)), last_year + 1)[-YEARS_ON_AXIS:]
 
 
 def _map_years_to_worker_shares(figures: Figures) -> dict[int, int | None]:
@@ -116,7 +140,7 @@ def show_timeliness_report(ctx: SignedIn, year: str = "") -> Response:
     )
     return ctx.render_page(
         "features/reports/timeliness.html",
-        timed=timeliness,
+        timeliness=timeliness,
         years=ctx.queries_as_of_day.get_visible_year_range(ctx.visibility),
     )
 
@@ -133,15 +157,15 @@ def _load_filtered_statistics(ctx: PageContext) -> tuple[NominationFilter, Figur
 
 
 def _assign_award_colours(honour_groups: Iterable[Honoured]) -> Mapping[str, tuple[str, int]]:
-    """Map awards to colour and count, most frequent first; the rest share the last colour."""
+    """Map award ids to colour and count, most frequent first; the rest share the last colour, under the id ""."""
     counts_by_award: Counter[str] = Counter()
     for group in honour_groups:
         counts_by_award[group.award_id] += group.cases
     ranking = counts_by_award.most_common()
 
-    other_award_ids = [award_id for award_id, _ in ranking if award_id not in OWN_COLOURS]
+    other_award_ids = [award_id for award_id, _ in ranking if award_id not in FIXED_COLOURS]
     free_colours = OTHER_COLOURS if len(other_award_ids) <= len(OTHER_COLOURS) else OTHER_COLOURS[:-1]
-    colours = OWN_COLOURS | dict(zip(other_award_ids, free_colours, strict=False))
+    colours = FIXED_COLOURS | dict(zip(other_award_ids, free_colours, strict=False))
 
     legend = {award_id: (colours[award_id], count) for award_id, count in ranking if award_id in colours}
     remaining_count = sum(count for award_id, count in ranking if award_id not in colours)
@@ -193,17 +217,45 @@ def _format_award_count(ctx: PageContext, award_id: str, count: int) -> str:
 
 
 def _lay_out_bar_segments(
-    pieces: Iterable[tuple[str, float, str]], longest: float, start: float = 0
+    colours_lengths_and_labels: Iterable[tuple[str, float, str]], longest_bar: float, start: float = 0
 ) -> Iterator[BarSegment]:
-    for shade, length, label in pieces:
+    for colour, length, label in colours_lengths_and_labels:
         if length:
-            yield BarSegment(shade, round(100 * start / longest, 1), round(100 * length / longest, 1), label)
+            yield BarSegment(colour, round(100 * start / longest_bar, 1), round(100 * length / longest_bar, 1), label)
             start += length
 
 
-def _build_nomination_index_url(ctx: PageContext, **changes: object) -> str:
+def _build_nomination_index_url(ctx: PageContext, **changed_params: object) -> str:
     credited_param = "yes" if ctx.name_lookup.unit_histories.successions else ""
-    return ctx.build_url_with_params("/nominations", credited=credited_param, **changes)
+    return ctx.build_url_with_params("/nominations", credited=credited_param, **changed_params)
+
+
+def _build_year_columns(
+    ctx: PageContext, values_by_year: Mapping[int, int | None], current_year: int, **filter_params: str
+) -> list[ChartColumn]:
+    return [
+        ChartColumn(
+            value=value,
+            label=str(year),
+            full_label=str(year),
+            url=_build_nomination_index_url(ctx, stage="honoured", year=year, **filter_params),
+            is_current=year == current_year,
+        )
+        for year, value in values_by_year.items()
+    ]
+
+
+def _build_late_month_columns(ctx: PageContext, months: Sequence[Month]) -> list[ChartColumn]:
+    """Build a column of overdue cases for each month of deadline, from the first month that has any."""
+    columns = []
+    for month in dropwhile(lambda month: not month.late, months):
+        includes_older_months = month == months[0]
+        iso_month = f"{month.first:%Y-%m}"
+        due_param = f"-{iso_month}" if includes_older_months else iso_month
+        label = f"≤{month.first:%m/%y}" if includes_older_months else f"{month.first:%m/%y}"
+        url = _build_nomination_index_url(ctx, only="late", year="", due=due_param)
+        columns.append(ChartColumn(value=month.late, label=label, full_label=iso_month, url=url))
+    return columns
 
 
 def _build_waiting_time_bars(ctx: PageContext, open_cases: Iterable[OpenCases]) -> list[Bar]:
@@ -228,25 +280,25 @@ def _build_station_bar(ctx: PageContext, station: str, groups: list[OpenCases], 
     segments = [(colour, count, ctx.say(f"waited.{age}", count=count)) for age, colour, count in age_bands]
     return Bar(
         name=ctx.get_label("stations", station),
-        address=_build_nomination_index_url(ctx, stage=station, only="open", order="waiting", year=""),
+        url=_build_nomination_index_url(ctx, stage=station, only="open", order="waiting", year=""),
         total=sum(count for _, _, count in age_bands),
-        parts=tuple(_lay_out_bar_segments(segments, largest_total)),
+        segments=tuple(_lay_out_bar_segments(segments, largest_total)),
     )
 
 
 @dataclass(frozen=True)
 class ProcessingTimeChart:
     days: Decimal
-    longest_at: str
-    cases: int
+    slowest_station: str
+    case_count: int
     bars: tuple[Bar, ...]
 
 
-def _round_days(span: float) -> Decimal:
+def _round_days(days: float) -> Decimal:
     """Round a number of days. Less than a day becomes 0, which the page shows as text instead of a bar."""
-    if span < 1:
+    if days < 1:
         return Decimal(0)
-    return Decimal(str(round(span, 1))) if span < 10 else Decimal(round(span))
+    return Decimal(str(round(days, 1))) if days < 10 else Decimal(round(days))
 
 
 def _build_processing_time_chart(ctx: PageContext, pace: Pace) -> ProcessingTimeChart | None:

@@ -40,19 +40,19 @@ def get_statistics(
     query = NominationFilter(
         bloc_id=bloc_id, unit_id=unit_id, award_id=award_id, year=year, visible_to=visibility, as_of=on
     )
-    at = end_of_day(on) if on else datetime.now(UTC)
-    today = to_local_date(at)
+    as_of_time = end_of_day(on) if on else datetime.now(UTC)
+    today = to_local_date(as_of_time)
     open_years = () if on else rulebooks.in_force(province_id).list_open_award_years(today)
-    return queries.compute_statistics(query, at, open_years)
+    return queries.compute_statistics(query, as_of_time, open_years)
 
 
-_APPRAISED = StageTime(stage=NominationStage.IN_APPRAISAL, working_days=4, limits=(20,), stays=12, late=1)
-_TIMED = Timeliness(
-    2026, (KindTime(kind=CommendationKind.SUDDEN, cases=12, days=9, longest=41, stages=(_APPRAISED,)),), ()
+_EXAMPLE_STAGE_TIME = StageTime(stage=NominationStage.IN_APPRAISAL, working_days=4, limits=(20,), stays=12, late=1)
+_EXAMPLE_TIMELINESS = Timeliness(
+    2026, (KindTime(kind=CommendationKind.SUDDEN, cases=12, days=9, longest=41, stages=(_EXAMPLE_STAGE_TIME,)),), ()
 )
 
 
-@router.get("/timeliness", name="timeliness", summary="From deed to award", responses=describe(_TIMED))
+@router.get("/timeliness", name="timeliness", summary="From deed to award", responses=describe(_EXAMPLE_TIMELINESS))
 def get_timeliness_report(
     year: YearOrDefault, visibility: CallerVisibility, queries: CaseQueriesDep, rulebooks: RulebooksDep
 ) -> Timeliness:

@@ -54,7 +54,7 @@ class FilledTable:
     province: Province
     table: YearlyTable
     year: int
-    there: CategoryCounts
+    counts_by_category: CategoryCounts
 
     @property
     def file_name(self) -> str:
@@ -65,7 +65,7 @@ class FilledTable:
         return not any(any(self.count_row_per_column(row)) for row in self.table.rows)
 
     def count_row_per_column(self, row: TableLine) -> tuple[int, ...]:
-        return self.table.count_row_by_column(self.there, row)
+        return self.table.count_row_by_column(self.counts_by_category, row)
 
     def build_cell_index_url(self, row: TableLine, column: TableLine) -> str:
         cell = YearlyTableCell(self.year, self.table, row, column)
@@ -97,7 +97,7 @@ def download_yearly_table_xlsx(code: str, ctx: SignedIn) -> Response:
     headings = ["", ctx.say("page.yearly.number"), *map(ctx.get_localized_name, filled_table.table.columns)]
     rows = (
         (ctx.get_localized_name(row), row.number, *(count or None for count in filled_table.count_row_per_column(row)))
-        for row in filled_table.table.list_shown_rows(filled_table.there)
+        for row in filled_table.table.list_shown_rows(filled_table.counts_by_category)
     )
     workbook = list_writing.build_xlsx_bytes(filled_table.table.code, headings, rows)
     return build_file_response(workbook, XLSX_MEDIA_TYPE, f"{filled_table.file_name}.xlsx")
@@ -107,8 +107,10 @@ def download_yearly_table_xlsx(code: str, ctx: SignedIn) -> Response:
 def download_yearly_table_pdf(code: str, ctx: SignedIn) -> Response:
     filled_table = _compute_yearly_table(ctx, code)
     sources = ctx.container.paper_sources
-    office = sources.issuing_offices(filled_table.province.id)
-    content = build_yearly_table_paper(filled_table.table, filled_table.there, filled_table.year, office, ctx.today)
+    issuing_office = sources.issuing_offices(filled_table.province.id)
+    content = build_yearly_table_paper(
+        filled_table.table, filled_table.counts_by_category, filled_table.year, issuing_office, ctx.today
+    )
     counted_at = start_of_day(ctx.today)
     return build_paper_or_page_response(
         sources.render_pdf(DocumentKind.YEARLY_TABLE, content, counted_at, filled_table.file_name)
@@ -117,12 +119,12 @@ def download_yearly_table_pdf(code: str, ctx: SignedIn) -> Response:
 
 @router.get("/{code}")
 def show_yearly_table(code: str, ctx: SignedIn) -> Response:
-    last = ctx.open_award_years[-1] + (ctx.today.month == DECEMBER)
+    last_year = ctx.open_award_years[-1] + (ctx.today.month == DECEMBER)
     return ctx.render_page(
         "features/reports/yearly_table.html",
-        filled=_compute_yearly_table(ctx, code),
+        filled_table=_compute_yearly_table(ctx, code),
         tables=load_yearly_report_layouts().values(),
-        years=range(last - SELECTABLE_YEARS + 1, last + 1),
+        years=range(last_year - SELECTABLE_YEARS + 1, last_year + 1),
         running_year=ctx.today.year + (ctx.today.month == DECEMBER),
-        period=get_reporting_period,
+        get_reporting_period=get_reporting_period,
     )

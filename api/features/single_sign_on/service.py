@@ -64,7 +64,7 @@ class OpenIdProvider:
     offices: tuple[ClaimedOffice, ...]
 
     def find_missing_claims(self, claims: Mapping[str, Any]) -> frozenset[str]:
-        expected_claims = {self.login_claim, *(office.claim for office in self.offices)} - {""}
+        expected_claims = {self.login_claim, *(role_rule.claim for role_rule in self.offices)} - {""}
         return frozenset(claim for claim in expected_claims if claims.get(claim) is None)
 
     def fill_absent_role_claims(self, claims: Mapping[str, Any]) -> Mapping[str, Any]:
@@ -73,10 +73,10 @@ class OpenIdProvider:
         Keycloak omits a claim that is empty. Entra withholds a claim that is too long, and signals that in
         ``_claim_names`` (OpenID Connect Core, 5.6.2) or ``hasgroups``.
         """
-        withheld = {*(claims.get("_claim_names") or ()), self.login_claim}
+        withheld_claims = {*(claims.get("_claim_names") or ()), self.login_claim}
         if claims.get("hasgroups"):
-            withheld.add("groups")
-        return {**claims, **{name: [] for name in self.find_missing_claims(claims) - withheld}}
+            withheld_claims.add("groups")
+        return {**claims, **{name: [] for name in self.find_missing_claims(claims) - withheld_claims}}
 
 
 def load_sign_in_providers(file: Path | None) -> Mapping[str, OpenIdProvider]:

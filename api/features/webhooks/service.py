@@ -33,17 +33,19 @@ class SubscriptionActs:
         province_id = find_administered_province(actor, now)
         return await self._record_act(request.build_subscription(subscription_id, province_id, now), key, request)
 
-    async def perform_subscription_act(self, id_: str, key: str, request: OnSubscription) -> Receipt:
-        find = partial(get_administered_subscription, self.database, request.actor, id_, datetime.now(UTC))
-        return await self._record_act(await run_in_threadpool(find), key, request)
+    async def perform_subscription_act(self, subscription_id: str, key: str, request: OnSubscription) -> Receipt:
+        get_subscription = partial(
+            get_administered_subscription, self.database, request.actor, subscription_id, datetime.now(UTC)
+        )
+        return await self._record_act(await run_in_threadpool(get_subscription), key, request)
 
-    async def _record_act(self, case: Subscription, key: str, request: OnSubscription) -> Receipt:
+    async def _record_act(self, subscription: Subscription, key: str, request: OnSubscription) -> Receipt:
         _, act_id, now = get_actor_key_and_time(request.actor, key)
         if isinstance(request, Subscribe | ChangeKey):
             request = add_new_webhook_key_pair(request, self.secrets)
         rulebook = self.rulebooks.packs()[-1]
-        do = self.database.subscriptions.apply_request
-        receipt = await run_in_threadpool(do, case, request, act_id, now, rulebook)
+        apply_request = self.database.subscriptions.apply_request
+        receipt = await run_in_threadpool(apply_request, subscription, request, act_id, now, rulebook)
         self.wake_subscription_starter()
         return receipt
 

@@ -35,12 +35,12 @@ class DateStyle(StrEnum):
 class Cell:
     """A non-empty spreadsheet cell, with its reference and displayed text."""
 
-    place: str
+    cell_ref: str
     """Such as ``Phiếu chấm!C5``."""
     text: str
     """The displayed text."""
     number: Decimal | None = None
-    fault: str = ""
+    error_code: str = ""
     """A wording key under ``cell_fault`` if the cell has an error or an uncomputed formula."""
     is_struck: bool = False
     """Whether all of its text is struck through."""
@@ -50,7 +50,7 @@ class Cell:
 Row = dict[int, Cell]
 """The filled cells of one row, by column from 1."""
 
-Merged = tuple[int, int, int, int]
+MergedRange = tuple[int, int, int, int]
 """A merged range: first row, first column, last row, last column."""
 
 
@@ -60,7 +60,7 @@ class WorksheetPage:
 
     title: str
     rows: dict[int, Row]
-    merged: tuple[Merged, ...] = ()
+    merged: tuple[MergedRange, ...] = ()
     is_hidden: bool = False
     hidden_rows: frozenset[int] = frozenset()
     """The numbers of those ``rows`` that are hidden, collapsed or filtered out."""
@@ -73,9 +73,9 @@ class WorksheetPage:
     def is_struck(self, row_number: int) -> bool:
         """Return whether a row is struck through: most of its cells, or most of its text."""
         cells = self.rows[row_number].values()
-        struck = [cell for cell in cells if cell.is_struck]
-        length = sum(len(cell.text) for cell in cells)
-        return 2 * len(struck) > len(cells) or 2 * sum(len(cell.text) for cell in struck) > length
+        struck_cells = [cell for cell in cells if cell.is_struck]
+        text_length = sum(len(cell.text) for cell in cells)
+        return 2 * len(struck_cells) > len(cells) or 2 * sum(len(cell.text) for cell in struck_cells) > text_length
 
 
 @dataclass(frozen=True, slots=True)
@@ -84,12 +84,12 @@ class DisplayedValue:
 
     text: str
     number: Decimal | None = None
-    fault: str = ""
+    error_code: str = ""
     date_style: DateStyle = DateStyle.NO_DATE
 
     @property
     def is_blank(self) -> bool:
-        return not (self.fault or self.text.strip())
+        return not (self.error_code or self.text.strip())
 
 
 Value = str | int | Decimal | date | None

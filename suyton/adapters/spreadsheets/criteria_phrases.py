@@ -9,9 +9,11 @@ from suyton.domain.round.score_table import CriterionKind
 from suyton.domain.text.points_parsing import parse_points
 
 _AT_MOST = r"(?:(?:toi da|khong qua|den|max|0 ?-|[≤<]=?):? ?)?"
+"""“At most”, “not over” or “up to”. The patterns of this module match text without accents."""
 _POINTS = re.compile(
     rf"\(?{_AT_MOST}(?:(?P<plus>\+|cong|thuong)|(?P<minus>-|tru))? ?{_AT_MOST}(?P<number>[\d.,]+) ?(?:diem|d|points?)?\)?"
 )
+"""A number of points, perhaps after “plus” or “bonus”, or after “minus”."""
 
 
 def read_signed_points(text: str) -> tuple[Decimal, str] | None:
@@ -36,7 +38,9 @@ _KINDS = {
     CriterionKind.BONUS: r"diem (thuong|cong|khuyen khich|uu tien)(?! tac)|(thuong|cong)( them)? diem|(duoc )?cong them|bonus",
     CriterionKind.DEDUCTION: r"diem (bi )?(tru|phat)|(tru|ha|giam) diem|(bi|giam|khau) tru|deductions?",
 }
+"""The words for bonus or priority points, and for deducted points or penalties."""
 _BEFORE_KIND = r"((phan|muc|nhom|cac|nhung|noi dung|tieu chi|truong hop|duoc|bi|xet)( [ivx\d]+)?\W+)*"
+"""Words such as “part”, “item”, “criteria” or “cases”, which may come before a kind."""
 
 
 def list_criterion_kinds_in_name(name: str, *, is_part: bool) -> list[str]:
@@ -61,6 +65,7 @@ def list_criterion_kinds_in_name(name: str, *, is_part: bool) -> list[str]:
 _GRADE = re.compile(
     r"\b(xuat sac|tot|kha|trung binh|yeu(?! cau)|kem|(xep )?(loai|hang|muc) \w+|dat|vuot|hoan thanh|dung han|tre han|cham|duoi|tren|tu \d+)\b|%"
 )
+"""A grade or a threshold: “excellent”, “good”, “weak”, “class A”, “on time”, “under”, a percentage."""
 
 
 def are_alternative_grades(names: Sequence[str]) -> bool:
@@ -72,3 +77,4 @@ def are_alternative_grades(names: Sequence[str]) -> bool:
 
 
 _BESIDE_GRADE = {"khong", "chua", "den", "tro", "len", "xuong", "do", "neu", "duoc"}
+"""Words that only qualify a grade, such as “not”, “up to” or “if”."""

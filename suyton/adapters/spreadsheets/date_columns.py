@@ -34,8 +34,8 @@ class DateColumn:
 
     def __init__(self, heading: str, cells: Sequence[Cell], order_of_file: DayOrder | None, answers: Answers) -> None:
         """Infer whether day or month comes first, and prepare a question to the user if dates stay ambiguous."""
-        own_order = infer_displayed_day_order(cells)
-        self._order = (order_of_file or DayOrder.DAY_FIRST) if own_order is None else own_order
+        order_of_column = infer_displayed_day_order(cells)
+        self._order = (order_of_file or DayOrder.DAY_FIRST) if order_of_column is None else order_of_column
         self._is_swapped_by_style = self._list_doubtful_styles(cells)
 
         doubtful_cells = [cell for cell in cells if self.depends_on_order(cell)]
@@ -44,13 +44,13 @@ class DateColumn:
         needs_question = stored_dates or (doubtful_cells and self._order is DayOrder.MIXED)
         example_cells = stored_dates or doubtful_cells
 
-        may_guess = own_order is None and self._order is not DayOrder.MIXED
+        may_guess = order_of_column is None and self._order is not DayOrder.MIXED
         guess = self._guess_answer(doubtful_cells) if may_guess else ""
         self.question = self._build_question(heading, example_cells[0], answers, guess) if needs_question else None
 
-    def _guess_answer(self, doubtful: Sequence[Cell]) -> str:
+    def _guess_answer(self, doubtful_cells: Sequence[Cell]) -> str:
         """Return the answer that keeps the stored dates, or "" if the column mixes styles so that no answer does."""
-        answers = {MONTH_FIRST if self._is_swapped_by_style[cell.date_style] else DAY_FIRST for cell in doubtful}
+        answers = {MONTH_FIRST if self._is_swapped_by_style[cell.date_style] else DAY_FIRST for cell in doubtful_cells}
         return answers.pop() if len(answers) == 1 else ""
 
     def _list_doubtful_styles(self, cells: Sequence[Cell]) -> Mapping[DateStyle, bool]:
@@ -64,8 +64,8 @@ class DateColumn:
             styles[DateStyle.LOCAL] = typed_order not in {None, DayOrder.MONTH_FIRST}
         return styles
 
-    def _build_question(self, heading: str, example: Cell, answers: Answers, guess: str) -> Question:
-        shown_date = self._show(example, " ".join(example.text.split()))
+    def _build_question(self, heading: str, example_cell: Cell, answers: Answers, guess: str) -> Question:
+        shown_date = self._format_as_seen(example_cell, " ".join(example_cell.text.split()))
         text = f"{heading}: {shown_date}".removeprefix(": ")
         answered_texts = chain.from_iterable(answers.values())
         answers_single_dates = any(answered_text.endswith(DayOrder.MIXED) for answered_text in answered_texts)
@@ -76,7 +76,7 @@ class DateColumn:
     def depends_on_order(self, cell: Cell) -> bool:
         return cell.date_style in self._is_swapped_by_style and is_day_order_ambiguous(cell.text.strip())
 
-    def _show(self, cell: Cell, text: str) -> str:
+    def _format_as_seen(self, cell: Cell, text: str) -> str:
         """Return a date's text as the author saw it, swapping day and month if the cell's style displays them so."""
         return swap_day_and_month(text) if self._is_swapped_by_style[cell.date_style] else text
 
@@ -86,7 +86,7 @@ class DateColumn:
             return text
         if not self.question:
             return append_day_order(text, self._order)
-        shown_date = self._show(cell, text)
+        shown_date = self._format_as_seen(cell, text)
         readings = {
             DAY_FIRST: shown_date,
             MONTH_FIRST: swap_day_and_month(shown_date),

@@ -48,7 +48,7 @@ def format_excel_number_or_date(value: float, number_format: str, counts_from_19
         duration = timedelta(seconds=round(value * 86_400))
         moment = (datetime(1904, 1, 1, tzinfo=UTC) if counts_from_1904 else epoch) + duration
     except (OverflowError, ValueError):
-        return DisplayedValue("#VALUE!", fault="error")
+        return DisplayedValue("#VALUE!", error_code="error")
 
     if "[" in codes:  # a duration, such as [h]:mm
         hours, minutes = divmod(duration // timedelta(minutes=1), 60)
@@ -65,7 +65,7 @@ def _extract_number_format_codes(number_format: str) -> str:
 def _format_number(value: float, codes: str) -> DisplayedValue:
     """Format a number to the 15 digits a spreadsheet shows: 17.3, not 17.299999999999997."""
     if not math.isfinite(value):
-        return DisplayedValue("#NUM!", fault="error")
+        return DisplayedValue("#NUM!", error_code="error")
     number = Decimal(f"{value:.15g}")
     if "%" in codes:
         return DisplayedValue(f"{_format_decimal(number * 100)}%", number)

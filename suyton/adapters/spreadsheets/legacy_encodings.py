@@ -105,8 +105,8 @@ def decode_legacy_rows(rows: dict[int, Row]) -> dict[int, Row]:
     if not fonts_by_text:
         return rows
 
-    [(usual_font, count)] = Counter(fonts_by_text.values()).most_common(1)
-    is_legacy_sheet = count > 1 and not any(map(_UNICODE_ONLY.search, texts))
+    [(usual_font, usual_font_count)] = Counter(fonts_by_text.values()).most_common(1)
+    is_legacy_sheet = usual_font_count > 1 and not any(map(_UNICODE_ONLY.search, texts))
     if is_legacy_sheet:
         for text in texts:
             best_reading = decode_legacy_font(text, fonts_by_text.get(text, ""))
@@ -115,8 +115,8 @@ def decode_legacy_rows(rows: dict[int, Row]) -> dict[int, Row]:
                 fonts_by_text[text] = usual_font
 
     decoded_rows = {}
-    for number, row in rows.items():
-        decoded_rows[number] = {
+    for row_number, row in rows.items():
+        decoded_rows[row_number] = {
             column: replace(cell, text=decode_legacy_font(cell.text, fonts_by_text.get(cell.text, "")))
             for column, cell in row.items()
         }
@@ -130,6 +130,6 @@ def count_valid_accented_syllables(text: str) -> int:
 
 @lru_cache(maxsize=4096)
 def _is_vietnamese_syllable(word: str) -> bool:
-    toneless, tones = _TONE.subn("", unicodedata.normalize("NFD", word.lower()))
+    toneless_word, tone_count = _TONE.subn("", unicodedata.normalize("NFD", word.lower()))
     is_cased = word.isupper() or word[1:].islower()
-    return is_cased and tones < 2 and bool(_SYLLABLE.fullmatch(unicodedata.normalize("NFC", toneless)))
+    return is_cased and tone_count < 2 and bool(_SYLLABLE.fullmatch(unicodedata.normalize("NFC", toneless_word)))

@@ -26,25 +26,25 @@ CHOICES_REACH = 1000
 
 
 def build_import_template_xlsx(
-    titles: tuple[str, str], hint: str, columns: Sequence[Column], rows: Iterable[Mapping[str, str]] = ()
+    sheet_titles: tuple[str, str], hint: str, columns: Sequence[Column], rows: Iterable[Mapping[str, str]] = ()
 ) -> bytes:
     """Write the XLSX template, with ``hint`` above the list.
 
-    ``titles`` names the list's worksheet and the worksheet of choices.
+    ``sheet_titles`` names the list's worksheet and the worksheet of choices.
     """
     workbook = Workbook()
     page = workbook.worksheets[0]
-    page.title = titles[0]
+    page.title = sheet_titles[0]
     write_row_values(page, 1, (hint,))
     page.cell(1, 1).alignment = Alignment(wrap_text=False)
 
     write_row_values(page, NAMES, [column.id for column in columns])
     page.row_dimensions[NAMES].hidden = True
     write_row_values(page, HEAD, [column.heading for column in columns])
-    for number, row in enumerate(rows, start=FIRST):
-        write_row_values(page, number, [row.get(column.id) for column in columns])
+    for row_number, row in enumerate(rows, start=FIRST):
+        write_row_values(page, row_number, [row.get(column.id) for column in columns])
 
-    choices_page: Worksheet = workbook.create_sheet(titles[1])
+    choices_page: Worksheet = workbook.create_sheet(sheet_titles[1])
     for column_number, column in enumerate(columns, start=1):
         letter = get_column_letter(column_number)
         page.cell(HEAD, column_number).font = Font(bold=True)
@@ -53,10 +53,10 @@ def build_import_template_xlsx(
         choices_page.column_dimensions[letter].width = column.width
         choices_page.cell(1, column_number).value = column.heading if column.choices else None
         choices_page.cell(1, column_number).font = Font(bold=True)
-        for number, choice in enumerate(column.choices, start=2):
-            choices_page.cell(number, column_number).value = choice
+        for row_number, choice in enumerate(column.choices, start=2):
+            choices_page.cell(row_number, column_number).value = choice
         if column.choices:
-            _add_drop_down(page, titles[1], letter, column)
+            _add_drop_down(page, sheet_titles[1], letter, column)
     page.freeze_panes = f"B{FIRST}"
 
     output = BytesIO()

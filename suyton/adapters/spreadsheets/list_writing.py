@@ -24,12 +24,12 @@ MEASURED_ROWS = 200
 
 def build_xlsx_bytes(title: str, headings: Sequence[str], rows: Iterable[Sequence[Value]]) -> bytes:
     """Return a short list as the bytes of an XLSX file."""
-    out = BytesIO()
-    write_workbook(out, title, headings, rows)
-    return out.getvalue()
+    output = BytesIO()
+    write_workbook(output, title, headings, rows)
+    return output.getvalue()
 
 
-def write_workbook(out: BinaryIO, title: str, headings: Sequence[str], rows: Iterable[Sequence[Value]]) -> None:
+def write_workbook(output: BinaryIO, title: str, headings: Sequence[str], rows: Iterable[Sequence[Value]]) -> None:
     """Write one worksheet with a frozen header row, filters, and typed dates and numbers.
 
     Rows are streamed, so memory use does not grow with the list.
@@ -59,17 +59,17 @@ def write_workbook(out: BinaryIO, title: str, headings: Sequence[str], rows: Ite
         page.append([_build_cell(page, value) for value in row])
         last_row += 1
     page.auto_filter.ref = f"A1:{get_column_letter(len(headings))}{last_row}"
-    workbook.save(out)
+    workbook.save(output)
 
 
 def write_csv(
-    out: BinaryIO, title: str, headings: Sequence[str], rows: Iterable[Sequence[Value]], separator: str = ","
+    output: BinaryIO, title: str, headings: Sequence[str], rows: Iterable[Sequence[Value]], separator: str = ","
 ) -> None:
     """Write CSV in UTF-8 with a BOM, which spreadsheets need. ``title`` is ignored."""
-    text = TextIOWrapper(out, "utf-8-sig", newline="", write_through=True)
-    lines = csv.writer(text, delimiter=separator)
-    lines.writerow(headings)
-    lines.writerows([_format_csv_value(value) for value in row] for row in _release_gil_between(rows))
+    text = TextIOWrapper(output, "utf-8-sig", newline="", write_through=True)
+    writer = csv.writer(text, delimiter=separator)
+    writer.writerow(headings)
+    writer.writerows([_format_csv_value(value) for value in row] for row in _release_gil_between(rows))
     text.detach()
 
 

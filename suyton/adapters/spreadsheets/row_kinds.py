@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 from suyton.adapters.spreadsheets.cells import Row, WorksheetPage
-from suyton.adapters.spreadsheets.headings import Heading, get_name_heading, normalize_heading_text
+from suyton.adapters.spreadsheets.headings import FieldSpec, get_name_spec, normalize_heading_text
 from suyton.adapters.spreadsheets.user_mapping import IGNORED
 from suyton.domain.text.phrases import match_start, trim_name
 
@@ -15,10 +15,13 @@ HEADING_REASONS = frozenset({"title", "heading", "part", "total"})
 MAX_NOTE_CELLS = 10
 
 _TOTAL = re.compile(r"(tổng cộng|tổng số|tổng điểm|total)\b|(tổng|cộng)\W*(\d.*)?$")
+"""“Total” or “sum”."""
 _COUNT_LINE = re.compile(
     r"\W*((danh sách|ấn định)\b.*\d|danh sách( này| trên)? (có|gồm)|(gồm|có|bằng chữ)\W+\d)", re.IGNORECASE | re.DOTALL
 )
+"""A line that counts the list, such as “This list has 12 people”."""
 _NOTE = r"ghi chú|chú thích|lưu ý|xác nhận|note|trong đó|hết$"
+"""“Note”, “confirmed”, “of which” or “the end”."""
 _SIGNATURE = (
     r"nơi nhận|người (lập|tổng hợp)|lập biểu|ký (và )?(tên|ghi rõ)|cộng hòa xã hội|độc lập tự do"
     r"|(.{0,30} )?ngày.{1,4}tháng.{1,4}năm.{0,5}$"
@@ -30,7 +33,9 @@ _SIGNER = (
 )
 """Titles of signers. They are also posts, so they end a list only in a row with nothing else."""
 _TITLE = "ds|danh sách|phụ lục|biểu|bảng|tổng hợp"
+"""“List”, “annex”, “form”, “table” or “summary”."""
 _NEXT_TITLE = re.compile(rf"(?:[IVX]+|[A-Z])[.)/]? |(?i:(?!danh sách (này|trên))({_TITLE}))\b")
+"""A Roman numeral, a capital letter or a title's first word, but not “this list” or “the list above”."""
 _COLUMN_NUMBER = re.compile(r"\(?-?(\d{1,2}|[a-z])\)?( *=.*)?", re.IGNORECASE)
 """A number under a heading: 1, (2), A, (5) = (3) + (4)."""
 _ROW_NUMBER = re.compile(r"(\d+([.,]\d+)*|[a-zđ])[.)/]?")
@@ -43,8 +48,8 @@ _GROUP_SIZE = re.compile(r"\(?\d+( [^\d]{1,20})?\)?")
 
 def is_total(row: Row) -> bool:
     """Return whether a row is labelled as a total."""
-    first = next(iter(row.values())).text.strip().casefold()
-    return bool(_TOTAL.match(unicodedata.normalize("NFC", first)))
+    first_text = next(iter(row.values())).text.strip().casefold()
+    return bool(_TOTAL.match(unicodedata.normalize("NFC", first_text)))
 
 
 def is_title(text: str) -> bool:
@@ -84,28 +89,30 @@ Labels = tuple[tuple[str, ...], ...]
 class OpenGroups:
     """The titles and nested group rows of a worksheet that apply to the next row."""
 
-    def __init__(self, headings: Sequence[Heading]) -> None:
-        self._main_fields = {heading.id for heading in headings if heading.is_needed or heading.has_choices}
-        self._nest_labels = {heading.id: heading.clues.nest_label for heading in headings}
-        self._titles: dict[str, str] = {}
+    def __init__(self, field_specs: Sequence[FieldSpec]) -> None:
+        self._main_fields = {
+            field_spec.id for field_spec in field_specs if field_spec.is_needed or field_spec.has_choices
+        }
+        self._nest_labels = {field_spec.id: field_spec.column_patterns.nest_label for field_spec in field_specs}
+        self._title_values: dict[str, str] = {}
         self._groups: list[Group] = []
-        self._earlier_titles: dict[str, str] = {}
+        self._earlier_title_values: dict[str, str] = {}
         self._earlier_group_count = 0
-        self._sheet = ""
+        self._sheet_name = ""
         self._title_texts: tuple[str, ...] = ()
         self._earlier_text_count = 0
-        self._note: tuple[str, ...] = ()
+        self._note_texts: tuple[str, ...] = ()
         self.values: Mapping[str, str] = {}
         self.labels: Labels = ()
 
     def start_page(self, name: str, values: Mapping[str, str]) -> None:
         """Start a worksheet, or the next table of a Word file, where earlier titles apply until they are replaced."""
-        self._earlier_titles = self._earlier_titles | self._titles
-        self._titles = {}
+        self._earlier_title_values = self._earlier_title_values | self._title_values
+        self._title_values = {}
         self._earlier_group_count = len(self._groups)
         self._earlier_text_count = len(self._title_texts)
-        self._sheet = name
-        self._note = ()
+        self._sheet_name = name
+        self._note_texts = ()
         self.add_title(values, ())
 
     def add_title(self, values: Mapping[str, str], texts: Sequence[str], *, begins_table: bool = False) -> None:
@@ -113,21 +120,21 @@ class OpenGroups:
         restated_main_fields = self._main_fields & values.keys() & self.values.keys()
         if begins_table and restated_main_fields:
             # Another list begins. Of the earlier pages' titles and groups, only the titles' main fields still apply.
-            self._earlier_titles = {
-                field_id: text for field_id, text in self._earlier_titles.items() if field_id in self._main_fields
+            self._earlier_title_values = {
+                field_id: text for field_id, text in self._earlier_title_values.items() if field_id in self._main_fields
             }
             del self._groups[: self._earlier_group_count]
             self._title_texts = self._title_texts[self._earlier_text_count :]
             self._earlier_group_count = 0
             self._earlier_text_count = 0
 
-        self._titles |= {field_id: text for field_id, text in values.items() if text != IGNORED}
+        self._title_values |= {field_id: text for field_id, text in values.items() if text != IGNORED}
         self._title_texts += tuple(texts)
         self._collect_values()
 
     def add_note(self, texts: Sequence[str], *, follows_note: bool) -> None:
         """Remember a row that is neither data nor a known group row, since it may label the rows below it."""
-        self._note = (*(self._note if follows_note else ()), *texts)[-MAX_NOTE_CELLS:]
+        self._note_texts = (*(self._note_texts if follows_note else ()), *texts)[-MAX_NOTE_CELLS:]
         self._collect_values()
 
     def enter_row_group(self, group: Group) -> None:
@@ -138,12 +145,14 @@ class OpenGroups:
         self._earlier_group_count = min(self._earlier_group_count, depth)
         is_numbered = bool(group.level)
         if not is_numbered:
-            self._note = ()
+            self._note_texts = ()
 
-        restated_main_fields = self._main_fields & group.values.keys() & self._titles.keys()
+        restated_main_fields = self._main_fields & group.values.keys() & self._title_values.keys()
         if group.is_title and restated_main_fields:
             # Another list begins, so the previous title's other values, such as its decision, no longer apply.
-            self._titles = {field_id: text for field_id, text in self._titles.items() if field_id in self._main_fields}
+            self._title_values = {
+                field_id: text for field_id, text in self._title_values.items() if field_id in self._main_fields
+            }
             self._title_texts = ()
         self._collect_values()
 
@@ -157,20 +166,20 @@ class OpenGroups:
     def _add_group_values(self, outer_values: Mapping[str, str], groups: Sequence[Group]) -> dict[str, str]:
         values = dict(outer_values)
         for group in groups:
-            for name, text in group.values.items():
+            for field_id, text in group.values.items():
                 if text != IGNORED:
-                    nest = self._nest_labels[name]
-                    values[name] = nest(text, values[name]) if nest and name in values else text
+                    nest_label = self._nest_labels[field_id]
+                    values[field_id] = nest_label(text, values[field_id]) if nest_label and field_id in values else text
         return values
 
     def _collect_values(self) -> None:
-        count = self._earlier_group_count
-        earlier_values = self._add_group_values(self._earlier_titles, self._groups[:count])
-        self.values = self._add_group_values(earlier_values | self._titles, self._groups[count:])
-        self.labels = (self._sheet,), self._title_texts, *(group.texts for group in self._groups), self._note
+        earlier_group_count = self._earlier_group_count
+        earlier_values = self._add_group_values(self._earlier_title_values, self._groups[:earlier_group_count])
+        self.values = self._add_group_values(earlier_values | self._title_values, self._groups[earlier_group_count:])
+        self.labels = (self._sheet_name,), self._title_texts, *(group.texts for group in self._groups), self._note_texts
 
 
-def parse_group_title_row(row: Row, headings: Sequence[Heading], name_column: int) -> Group | None:
+def parse_group_title_row(row: Row, field_specs: Sequence[FieldSpec], name_column: int) -> Group | None:
     """Read a row as a group row, such as “I. Tập thể”; return None if it is not one."""
     level, cells = _split_off_group_number(row)
     if not cells:
@@ -186,10 +195,10 @@ def parse_group_title_row(row: Row, headings: Sequence[Heading], name_column: in
         return None
 
     if not is_section and label_column == name_column:
-        headings = [heading for heading in headings if not heading.clues.is_label_also_a_name]
-    if label_values := extract_field_values_from_titles([label], headings):
+        field_specs = [field_spec for field_spec in field_specs if not field_spec.column_patterns.is_label_also_a_name]
+    if label_values := extract_field_values_from_titles([label], field_specs):
         is_list_title = bool(match_start(_TITLE, normalize_heading_text(label)))
-        values = extract_field_values_from_titles(other_texts, headings) | label_values
+        values = extract_field_values_from_titles(other_texts, field_specs) | label_values
         return Group(level, (label, *other_texts), values, is_list_title)
     return Group(level, (label,), {}) if is_section and not other_texts else None
 
@@ -208,29 +217,33 @@ def _split_off_group_number(row: Row) -> tuple[str, list[tuple[int, str]]]:
     return level, cells[1:]
 
 
-def extract_field_values_from_titles(texts: Sequence[str], headings: Sequence[Heading]) -> dict[str, str]:
+def extract_field_values_from_titles(texts: Sequence[str], field_specs: Sequence[FieldSpec]) -> dict[str, str]:
     """Return the field values that titles or labels state, by field id. A later text overrides an earlier one."""
     ignored_fields = {}
     values = {}
     for text in texts:
-        for heading in headings:
-            value = heading.extract_value_from_title(text)
+        for field_spec in field_specs:
+            value = field_spec.extract_value_from_title(text)
             if value == IGNORED:
-                ignored_fields[heading.id] = value
+                ignored_fields[field_spec.id] = value
             elif value:
-                values[heading.id] = value
+                values[field_spec.id] = value
     return ignored_fields | values
 
 
 class RowClassifier:
     """Classifies the rows below a header that are not group rows, from top to bottom."""
 
-    def __init__(self, page: WorksheetPage, headings: Sequence[Heading], columns: Mapping[int, str]) -> None:
-        headings_by_id = {heading.id: heading for heading in headings}
-        self._columns = {column: headings_by_id[field_id] for column, field_id in columns.items()}
-        self._needed_fields = {heading.id for heading in headings if heading.is_needed}
-        self._name_heading = get_name_heading(headings)
-        self.name_column = min((column for column in columns if columns[column] == self._name_heading.id), default=1)
+    def __init__(
+        self, page: WorksheetPage, field_specs: Sequence[FieldSpec], fields_by_column: Mapping[int, str]
+    ) -> None:
+        specs_by_field = {field_spec.id: field_spec for field_spec in field_specs}
+        self._specs_by_column = {column: specs_by_field[field_id] for column, field_id in fields_by_column.items()}
+        self._needed_fields = {field_spec.id for field_spec in field_specs if field_spec.is_needed}
+        self._name_spec = get_name_spec(field_specs)
+        self.name_column = min(
+            (column for column in fields_by_column if fields_by_column[column] == self._name_spec.id), default=1
+        )
         self._spanning_cells = {(top, left) for top, left, _, right in page.merged if right > left}
         self._previous_number = 0
         self._has_numbered_rows = False
@@ -242,14 +255,16 @@ class RowClassifier:
         self._previous_number = 0
         self._is_in_signature_block = self._is_lone_cell_after_gap = False
 
-    def classify(self, number: int, row: Row) -> str:
+    def classify(self, row_number: int, row: Row) -> str:
         """Return why a row is skipped (`total`, `note` or `blank`), or "" for a data row."""
-        follows_gap = 0 < self._previous_number < number - 1
-        self._previous_number = number
+        follows_gap = 0 < self._previous_number < row_number - 1
+        self._previous_number = row_number
         self._is_lone_cell_after_gap = len(row) == 1 and (self._is_lone_cell_after_gap or follows_gap)
 
         first_column, first_cell = next(iter(row.items()))
-        filled_fields = {self._columns[filled_column].id for filled_column in row if filled_column in self._columns}
+        filled_fields = {
+            self._specs_by_column[filled_column].id for filled_column in row if filled_column in self._specs_by_column
+        }
         if is_total(row):
             return "total"
 
@@ -269,27 +284,30 @@ class RowClassifier:
 
         if self._is_in_signature_block or (first_column <= self.name_column and match_start(_NOTE, texts[0])):
             return "note"
-        if len(row) == 1 and self._is_lone_cell_a_remark(number, first_column, first_cell.text):
+        if len(row) == 1 and self._is_lone_cell_a_remark(row_number, first_column, first_cell.text):
             return "note"
         return "" if filled_fields else "blank"
 
     def _has_plausible_value(self, row: Row, filled_fields: set[str]) -> bool:
         """Return whether a row has an award, or a name and a plausible value in another needed field."""
-        has_name = self._name_heading.id in filled_fields
+        has_name = self._name_spec.id in filled_fields
         return any(
-            heading.is_typical_cell_text(row[column].text)
-            if heading.clues.recognize
+            field_spec.is_typical_cell_text(row[column].text)
+            if field_spec.column_patterns.recognize
             else row[column].text.strip()[:1].isdigit()
-            for column, heading in self._columns.items()
+            for column, field_spec in self._specs_by_column.items()
             if column in row
-            and (heading.clues.split or (has_name and heading.is_needed and heading is not self._name_heading))
+            and (
+                field_spec.column_patterns.split
+                or (has_name and field_spec.is_needed and field_spec is not self._name_spec)
+            )
         )
 
-    def _is_lone_cell_a_remark(self, number: int, column: int, text: str) -> bool:
+    def _is_lone_cell_a_remark(self, row_number: int, column: int, text: str) -> bool:
         """Return whether a row's only cell is a remark rather than a name without other values."""
-        if column not in self._columns or (number, column) in self._spanning_cells:
+        if column not in self._specs_by_column or (row_number, column) in self._spanning_cells:
             return True
-        if self._columns[column] is not self._name_heading or not self._name_heading.clues.recognize:
+        if self._specs_by_column[column] is not self._name_spec or not self._name_spec.column_patterns.recognize:
             return self._is_lone_cell_after_gap
-        is_whole_row = len(self._needed_fields) == 1 and self._name_heading.is_typical_cell_text(trim_name(text))
+        is_whole_row = len(self._needed_fields) == 1 and self._name_spec.is_typical_cell_text(trim_name(text))
         return (self._is_lone_cell_after_gap or self._has_numbered_rows) and not is_whole_row

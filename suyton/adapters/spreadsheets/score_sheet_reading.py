@@ -39,9 +39,11 @@ class CellError:
     """An error in a spreadsheet: its location, wording key and parameters."""
 
     place: str
-    """Such as ``Phiếu chấm!E5``; empty for the file as a whole."""
+    """The cell reference, such as ``Phiếu chấm!E5``; empty for the file as a whole."""
     sentence: str
+    """The message key."""
     facts: Mapping[str, str]
+    """The message's parameters."""
 
 
 _SHA256 = re.compile(r"[0-9a-f]{64}")
@@ -54,12 +56,12 @@ class SheetReading:
 
     sheet: SheetToFill
     lines: list[SheetLine] = field(default_factory=list)
-    places: dict[str, str] = field(default_factory=dict)
+    cell_refs_by_code: dict[str, str] = field(default_factory=dict)
     """The cell of a criterion's points, by its code."""
-    faults: list[CellError] = field(default_factory=list)
+    errors: list[CellError] = field(default_factory=list)
 
-    def add_error(self, where: str, code: str, **facts: str) -> None:
-        self.faults.append(CellError(where, f"cell_fault.{code}", facts))
+    def add_error(self, cell_ref: str, code: str, **params: str) -> None:
+        self.errors.append(CellError(cell_ref, f"cell_fault.{code}", params))
 
 
 MAX_REPORTED_ERRORS = 100
@@ -69,9 +71,9 @@ MAX_REPORTED_ERRORS = 100
 def parse_score_sheet_file(content: BinaryIO, sheet: SheetToFill) -> tuple[SheetLine, ...]:
     """Parse the score sheet's lines. Raises SheetFileFaulty with the file's errors."""
     reading = _collect_scores_and_errors(content, sheet)
-    if reading.faults:
-        reported_errors = [asdict(error) for error in reading.faults[:MAX_REPORTED_ERRORS]]
-        raise SheetFileFaulty(count=len(reading.faults), cells=json.dumps(reported_errors, ensure_ascii=False))
+    if reading.errors:
+        reported_errors = [asdict(error) for error in reading.errors[:MAX_REPORTED_ERRORS]]
+        raise SheetFileFaulty(count=len(reading.errors), cells=json.dumps(reported_errors, ensure_ascii=False))
     return tuple(reading.lines)
 
 
@@ -91,8 +93,8 @@ def _collect_scores_and_errors(content: BinaryIO, sheet: SheetToFill) -> SheetRe
     identifier_cell = criteria_page.rows.get(1, {}).get(2)
     if identifier_cell is None or identifier_cell.text.strip() != format_score_sheet_identifier(sheet):
         identifier = identifier_cell.text if identifier_cell else ""
-        place = identifier_cell.place if identifier_cell else criteria_page.format_original_cell_reference(2, 1)
-        reading.add_error(place, "other_sheet", given=identifier, wanted=format_score_sheet_identifier(sheet))
+        cell_ref = identifier_cell.cell_ref if identifier_cell else criteria_page.format_original_cell_reference(2, 1)
+        reading.add_error(cell_ref, "other_sheet", given=identifier, wanted=format_score_sheet_identifier(sheet))
         return reading
 
     _collect_points_per_criterion(criteria_page, reading)
@@ -111,22 +113,22 @@ class SheetPage:
 
     title: str
     rows: Mapping[int, Row]
-    down: int = 0
-    right: int = 0
+    row_offset: int = 0
+    column_offset: int = 0
 
     def format_original_cell_reference(self, column: int, row: int) -> str:
         """Return a cell's reference in the original file."""
-        return format_cell_reference(self.title, column + self.right, row + self.down)
+        return format_cell_reference(self.title, column + self.column_offset, row + self.row_offset)
 
 
 def _skip_cover_worksheets(worksheets: Sequence[WorksheetPage]) -> list[SheetPage]:
     """Drop the worksheets before the first visible one with a score sheet identifier."""
     pages = list(map(_shift_cells_to_template_layout, worksheets))
-    tags = (
+    identifiers = (
         "" if worksheet.is_hidden else _get_text(page.rows.get(1, {}).get(2))
         for worksheet, page in zip(worksheets[:-1], pages, strict=False)
     )
-    return pages[next((index for index, tag in enumerate(tags) if _TAG.fullmatch(tag)), 0) :]
+    return pages[next((index for index, identifier in enumerate(identifiers) if _TAG.fullmatch(identifier)), 0) :]
 
 
 def _shift_cells_to_template_layout(page: WorksheetPage) -> SheetPage:
@@ -135,8 +137,8 @@ def _shift_cells_to_template_layout(page: WorksheetPage) -> SheetPage:
         for left, cell in row.items():
             if top < FIRST + 10 and left > 1 and _TAG.fullmatch(cell.text.strip()):
                 rows = {
-                    number - top + 1: {column - left + 2: moved_cell for column, moved_cell in cells.items()}
-                    for number, cells in page.rows.items()
+                    row_number - top + 1: {column - left + 2: moved_cell for column, moved_cell in cells.items()}
+                    for row_number, cells in page.rows.items()
                 }
                 return SheetPage(page.title, rows, top - 1, left - 2)
     return SheetPage(page.title, page.rows)
@@ -145,42 +147,42 @@ def _shift_cells_to_template_layout(page: WorksheetPage) -> SheetPage:
 def _collect_points_per_criterion(page: SheetPage, reading: SheetReading) -> None:
     """Add each criterion's points and reason to ``reading``, and an error for each missing or invalid cell."""
     codes = {criterion.code for criterion in reading.sheet.table.criteria}
-    for number, row in _list_data_rows(page, reading):
+    for row_number, row in _list_data_rows(page, reading):
         code = _read_criterion_code(row.get(CODE))
         points_cell = row.get(POINTS)
         if is_total(row) or (points_cell is None and code not in codes):
             continue  # a group, a note, a signature
         if not code:
-            reading.add_error(page.format_original_cell_reference(CODE, number), "code_missing")
+            reading.add_error(page.format_original_cell_reference(CODE, row_number), "code_missing")
             continue
 
-        place = page.format_original_cell_reference(POINTS, number)
-        reading.places.setdefault(code, place)
+        cell_ref = page.format_original_cell_reference(POINTS, row_number)
+        reading.cell_refs_by_code.setdefault(code, cell_ref)
         if points_cell is None:
             if REASON in row:
-                reading.add_error(place, "points_missing")
+                reading.add_error(cell_ref, "points_missing")
             continue
 
         points = _parse_number(points_cell)
         if points is None:
-            reading.add_error(place, "no_number", given=points_cell.text)
+            reading.add_error(cell_ref, "no_number", given=points_cell.text)
             points = Decimal(0)
         reading.lines.append(SheetLine(code, points, _get_text(row.get(REASON))))
 
 
 def _attach_evidence_to_scores(page: SheetPage, reading: SheetReading) -> None:
     papers_by_code: dict[str, list[DocumentReference]] = {}
-    for number, row in _list_data_rows(page, reading):
+    for row_number, row in _list_data_rows(page, reading):
         code = _read_criterion_code(row.get(CODE))
         sha256 = _get_text(row.get(SHA256))
         size = _parse_number(row.get(SIZE))
-        is_on_criteria_page = code in reading.places
+        is_on_criteria_page = code in reading.cell_refs_by_code
         if not is_on_criteria_page:
-            reading.add_error(page.format_original_cell_reference(CODE, number), "code_missing")
+            reading.add_error(page.format_original_cell_reference(CODE, row_number), "code_missing")
         elif not _SHA256.fullmatch(sha256):
-            reading.add_error(page.format_original_cell_reference(SHA256, number), "no_sha256", given=sha256)
+            reading.add_error(page.format_original_cell_reference(SHA256, row_number), "no_sha256", given=sha256)
         elif size is None or size != int(size) or size < 0:
-            reading.add_error(page.format_original_cell_reference(SIZE, number), "no_number", given=str(size or ""))
+            reading.add_error(page.format_original_cell_reference(SIZE, row_number), "no_number", given=str(size or ""))
         else:
             paper = DocumentReference(
                 sha256=sha256,
@@ -196,25 +198,25 @@ def _attach_evidence_to_scores(page: SheetPage, reading: SheetReading) -> None:
 
 def _list_data_rows(page: SheetPage, reading: SheetReading) -> Iterator[tuple[int, Row]]:
     """Yield the data rows within the known columns, recording unreadable cells as errors."""
-    for number, row in page.rows.items():
-        if number < FIRST:
+    for row_number, row in page.rows.items():
+        if row_number < FIRST:
             continue
         cells = {column: cell for column, cell in row.items() if 0 < column <= LAST_COLUMN}
         for cell in cells.values():
-            if cell.fault:
-                reading.add_error(cell.place, cell.fault, given=cell.text)
-        if readable_cells := {column: cell for column, cell in cells.items() if not cell.fault}:
-            yield number, readable_cells
+            if cell.error_code:
+                reading.add_error(cell.cell_ref, cell.error_code, given=cell.text)
+        if readable_cells := {column: cell for column, cell in cells.items() if not cell.error_code}:
+            yield row_number, readable_cells
 
 
 def _record_score_table_violations(page: SheetPage, reading: SheetReading) -> None:
     """Validate the lines against the score table, recording errors at the points cells."""
-    reported_places = {fault.place for fault in reading.faults}
+    reported_cell_refs = {error.place for error in reading.errors}
     for refusal in score_table.find_sheet_errors(reading.sheet.table, reading.lines):
-        place = reading.places.get(refusal.facts["criterion"], page.title)
+        cell_ref = reading.cell_refs_by_code.get(refusal.facts["criterion"], page.title)
         # An unreadable cell has already been reported.
-        if place not in reported_places:
-            reading.faults.append(CellError(place, f"error.{refusal.code}", refusal.facts))
+        if cell_ref not in reported_cell_refs:
+            reading.errors.append(CellError(cell_ref, f"error.{refusal.code}", refusal.facts))
 
 
 def _get_text(cell: Cell | None) -> str:

@@ -40,24 +40,24 @@ def build_score_sheet_xlsx(sheet: SheetToFill, labels: Mapping[str, str]) -> byt
     workbook = Workbook()
     workbook.remove(workbook.worksheets[0])
 
-    lines_by_code = {line.code: line for line in sheet.lines}
+    scores_by_code = {criterion_score.code: criterion_score for criterion_score in sheet.lines}
     criteria_page = _add_worksheet_with_headings(
         workbook, labels["sheet"], labels, SHEET_LABELS, format_score_sheet_identifier(sheet)
     )
-    for number, criterion in enumerate(sheet.table.criteria, start=FIRST):
+    for row_number, criterion in enumerate(sheet.table.criteria, start=FIRST):
         write_row_values(
-            criteria_page, number, _list_criterion_values(criterion, lines_by_code.get(criterion.code), labels)
+            criteria_page, row_number, _list_criterion_values(criterion, scores_by_code.get(criterion.code), labels)
         )
 
     evidence_page = _add_worksheet_with_headings(
         workbook, labels["evidence"], labels, EVIDENCE_LABELS, format_score_sheet_identifier(sheet)
     )
-    papers = []
-    for line in sheet.lines:
-        papers += [(line.code, paper) for paper in line.evidence]
-    for number, (code, paper) in enumerate(papers, start=FIRST):
+    codes_and_papers = []
+    for criterion_score in sheet.lines:
+        codes_and_papers += [(criterion_score.code, paper) for paper in criterion_score.evidence]
+    for row_number, (code, paper) in enumerate(codes_and_papers, start=FIRST):
         write_row_values(
-            evidence_page, number, (code, paper.sha256, paper.size, paper.media_type, paper.name, paper.kind)
+            evidence_page, row_number, (code, paper.sha256, paper.size, paper.media_type, paper.name, paper.kind)
         )
 
     output = BytesIO()
@@ -79,15 +79,15 @@ def _add_worksheet_with_headings(
 
 
 def _list_criterion_values(
-    criterion: Criterion, line: SheetLine | None, labels: Mapping[str, str]
+    criterion: Criterion, criterion_score: SheetLine | None, labels: Mapping[str, str]
 ) -> tuple[str | Decimal | None, ...]:
     return (
         criterion.code,
         criterion.name,
         labels[criterion.kind.value],
         criterion.maximum,
-        line.points if line else None,
-        line.reason if line else "",
+        criterion_score.points if criterion_score else None,
+        criterion_score.reason if criterion_score else "",
     )
 
 

@@ -20,8 +20,9 @@ from suyton.adapters.spreadsheets.criteria_phrases import (
     read_points_in_name,
     read_signed_points,
 )
-from suyton.adapters.spreadsheets.headings import Heading
-from suyton.adapters.spreadsheets.table_finding import SheetRow, Table, find_tables
+from suyton.adapters.spreadsheets.headings import FieldSpec
+from suyton.adapters.spreadsheets.table_finding import find_tables
+from suyton.adapters.spreadsheets.tables import SheetRow, Table
 from suyton.adapters.spreadsheets.workbook import read_worksheets
 from suyton.adapters.spreadsheets.workbook_builder import WorkbookBuilder, format_cell_reference
 from suyton.domain.names import fold_for_search, normalize_typed_text
@@ -68,12 +69,12 @@ _NAMES = ("Nội dung", "Tiêu chí", "Tên tiêu chí", "Nội dung thi đua", 
           "Tiêu chí thi đua", "Tiêu chí đánh giá", "Nội dung đánh giá", "Criterion")  # fmt: skip
 _MAXIMA = ("Điểm tối đa", "Điểm chuẩn", "Thang điểm", "Tối đa", "Điểm", "Maximum")
 HEADINGS = (
-    Heading("code", ("TT", "STT", "Số TT", "Mã", "Mã tiêu chí", "Code")),
-    Heading("group", ("Nhóm", "Group")),
-    Heading("name", _NAMES, is_needed=True),
-    Heading("maximum", _MAXIMA, is_needed=True),
-    Heading("kind", ("Loại", "Kind")),
-    Heading("evidence", ("Minh chứng", "Evidence")),
+    FieldSpec("code", ("TT", "STT", "Số TT", "Mã", "Mã tiêu chí", "Code")),
+    FieldSpec("group", ("Nhóm", "Group")),
+    FieldSpec("name", _NAMES, is_needed=True),
+    FieldSpec("maximum", _MAXIMA, is_needed=True),
+    FieldSpec("kind", ("Loại", "Kind")),
+    FieldSpec("evidence", ("Minh chứng", "Evidence")),
 )
 
 
@@ -117,19 +118,19 @@ def _split_pasted_rows(text: str) -> list[dict[int, str]]:
 
 
 def _build_default_heading_row(width: int) -> dict[int, str]:
-    all_headings = [heading.words[0] for heading in HEADINGS]
+    all_headings = [field_spec.headings[0] for field_spec in HEADINGS]
     code, _, name, maximum, *_ = all_headings
     headings_by_width = {2: [name, maximum], 3: [code, name, maximum]}
     return dict(enumerate(headings_by_width.get(width, all_headings), start=1))
 
 
 def _build_worksheet_from_rows(rows: Sequence[dict[int, str]]) -> tuple[WorksheetPage, ...]:
-    book = WorkbookBuilder()
-    book.start_sheet("")
+    builder = WorkbookBuilder()
+    builder.start_sheet("")
     for number, row in enumerate(rows, start=1):
         for column, text in row.items():
-            book.add_cell(number, column, DisplayedValue(text))
-    return book.build()
+            builder.add_cell(number, column, DisplayedValue(text))
+    return builder.build()
 
 
 _LEVELS = ("[A-HĐ]", "[IVX]+", r"(?:[A-Z]+\.)?\d+", r"\w+\.\d+", r"\w+(\.\d+)+", ".+", "")
@@ -142,34 +143,34 @@ _PART_LEVELS = 2
 class _Line:
     """A row of the table: a part, a criterion, or guidance on scoring."""
 
-    typed: TypedCriterion
-    place: str
-    filled: Container[str]
+    criterion: TypedCriterion
+    cell_ref: str
+    filled_fields: Container[str]
     """The fields for which it has a cell of its own."""
     level: int
     points: Decimal
     """0 if it has none, or they are not understood."""
     signed_kind: str
     """The kind that a plus or minus before its points gives, or ""."""
-    points_place: str
+    points_cell_ref: str
     """The merged cell that holds its points, or else the row's own place."""
     is_bulleted: bool
 
     def to_criterion(self, default_kind: str = CriterionKind.POINTS.value) -> TypedCriterion:
         """Convert the row to a criterion. If the points' sign contradicts the stated kind, keep both as typed."""
-        stated_kind = self.typed.kind if "kind" in self.filled else ""
+        stated_kind = self.criterion.kind if "kind" in self.filled_fields else ""
         if (
             stated_kind
             and self.signed_kind
             and list_criterion_kinds_in_name(stated_kind, is_part=True) != [self.signed_kind]
         ):
             sign = "-" if self.signed_kind == CriterionKind.DEDUCTION else ""
-            return replace(self.typed, maximum=sign + self.typed.maximum)
-        return replace(self.typed, kind=self.signed_kind or stated_kind or default_kind)
+            return replace(self.criterion, maximum=sign + self.criterion.maximum)
+        return replace(self.criterion, kind=self.signed_kind or stated_kind or default_kind)
 
-    def to_skipped_row(self, why: str) -> SkippedRow:
+    def to_skipped_row(self, reason: str) -> SkippedRow:
         sign = {CriterionKind.BONUS.value: "+", CriterionKind.DEDUCTION.value: "-"}.get(self.signed_kind, "")
-        return SkippedRow(self.place, f"{self.typed.name} {sign}{self.typed.maximum}".strip(), why)
+        return SkippedRow(self.cell_ref, f"{self.criterion.name} {sign}{self.criterion.maximum}".strip(), reason)
 
 
 def _read_criteria_from_worksheets(pages: Sequence[WorksheetPage]) -> TypedScoreTable:
@@ -177,7 +178,7 @@ def _read_criteria_from_worksheets(pages: Sequence[WorksheetPage]) -> TypedScore
     tables = find_tables(pages, HEADINGS)
     score_tables = [table for table in tables if table.should_be_imported and _has_needed_columns(table)]
     if not score_tables:
-        needed_headings = ", ".join(f"“{heading.words[0]}”" for heading in HEADINGS if heading.is_needed)
+        needed_headings = ", ".join(f"“{field_spec.headings[0]}”" for field_spec in HEADINGS if field_spec.is_needed)
         raise FileUnusable("other_list", columns=needed_headings)
 
     lines, joined_rows = _join_lines_that_share_points(_parse_criterion_rows(score_tables, pages))
@@ -195,32 +196,34 @@ def _read_criteria_from_worksheets(pages: Sequence[WorksheetPage]) -> TypedScore
 
 
 def _parse_criterion_rows(tables: Sequence[Table], pages: Sequence[WorksheetPage]) -> list[_Line]:
-    merge_ends = {}
+    last_rows_by_merged_cell = {}
     for page in pages:
         for top, left, bottom, _ in page.merged:
-            merge_ends[format_cell_reference(page.title, left, top)] = bottom
+            last_rows_by_merged_cell[format_cell_reference(page.title, left, top)] = bottom
 
     lines = []
     for table in tables:
-        lines += [_parse_criterion_row(table, row, merge_ends) for row in table.rows if _is_criterion_row(row)]
+        lines += [
+            _parse_criterion_row(table, row, last_rows_by_merged_cell) for row in table.rows if _is_criterion_row(row)
+        ]
     return lines
 
 
-def _find_bonus_maximum(lines: Sequence[_Line], rows: Sequence[TypedCriterion]) -> Decimal:
+def _find_bonus_maximum(lines: Sequence[_Line], criteria: Sequence[TypedCriterion]) -> Decimal:
     """Return the points of the part that lists the bonuses, or else the sum of all bonuses."""
-    bonuses = (row for row in rows if CriterionKind.BONUS in list_criterion_kinds_in_name(row.kind, is_part=True))
+    bonuses = (row for row in criteria if CriterionKind.BONUS in list_criterion_kinds_in_name(row.kind, is_part=True))
     total = sum((parse_points(row.maximum) or Decimal(0) for row in bonuses), Decimal(0))
-    limit = sum(
-        line.points or read_points_in_name(line.typed.name)
+    stated_maximum = sum(
+        line.points or read_points_in_name(line.criterion.name)
         for line, _ in _group_rows_under_top_level(lines)
-        if list_criterion_kinds_in_name(line.typed.name, is_part=True) == [CriterionKind.BONUS]
+        if list_criterion_kinds_in_name(line.criterion.name, is_part=True) == [CriterionKind.BONUS]
     )
-    return min(total, Decimal(limit)) if limit else total
+    return min(total, Decimal(stated_maximum)) if stated_maximum else total
 
 
 def _has_needed_columns(table: Table) -> bool:
-    field_ids = table.header.fields.values()
-    return all(heading.id in field_ids for heading in HEADINGS if heading.is_needed)
+    field_ids = table.header.fields_by_column.values()
+    return all(field_spec.id in field_ids for field_spec in HEADINGS if field_spec.is_needed)
 
 
 _NUMBER_OF = re.compile(r"tong so (?!diem\b)[a-z]")
@@ -228,22 +231,22 @@ _NUMBER_OF = re.compile(r"tong so (?!diem\b)[a-z]")
 
 
 def _is_criterion_row(row: SheetRow) -> bool:
-    if row.reason == "total":
+    if row.skip_reason == "total":
         return bool(_NUMBER_OF.match(fold_for_search(next(iter(row.cells.values())).text.strip())))
-    return row.reason in {"", "part"}
+    return row.skip_reason in {"", "part"}
 
 
 def _list_skipped_rows_and_columns(table: Table) -> Iterator[SkippedRow]:
     """Yield one item for a table that is skipped entirely, or else one for each skipped row and column."""
     if not (table.should_be_imported and _has_needed_columns(table)):
-        yield _build_skipped_row(table.rows[0], table.reason or "sheet")
+        yield _build_skipped_row(table.rows[0], table.skip_reason or "sheet")
         return
 
     if table.lacks_formatting:
         yield _build_skipped_row(table.rows[0], "formatting")
     for row in table.rows:
-        if not _is_criterion_row(row) and row.reason not in {"title", "heading"}:
-            yield _build_skipped_row(row, "note" if row.reason == "blank" else row.reason)
+        if not _is_criterion_row(row) and row.skip_reason not in {"title", "heading"}:
+            yield _build_skipped_row(row, "note" if row.skip_reason == "blank" else row.skip_reason)
 
     field_columns = _map_fields_to_first_column(table).values()
     first_unread_cells: dict[int, Cell] = {}
@@ -254,31 +257,35 @@ def _list_skipped_rows_and_columns(table: Table) -> Iterator[SkippedRow]:
                 first_unread_cells.setdefault(column, cell)
 
     for column, cell in sorted(first_unread_cells.items()):
-        yield SkippedRow(cell.place, " ".join(table.header.texts.get(column, [cell.text])), "column")
+        yield SkippedRow(cell.cell_ref, " ".join(table.header.headings_by_column.get(column, [cell.text])), "column")
 
 
-def _build_skipped_row(row: SheetRow, why: str) -> SkippedRow:
-    return SkippedRow(next(iter(row.cells.values())).place, row.text, why)
+def _build_skipped_row(row: SheetRow, reason: str) -> SkippedRow:
+    return SkippedRow(next(iter(row.cells.values())).cell_ref, row.text, reason)
 
 
 def _map_fields_to_first_column(table: Table) -> dict[str, int]:
-    return {name: column for column, name in sorted(table.columns.items(), reverse=True)}
+    return {field_id: column for column, field_id in sorted(table.fields_by_column.items(), reverse=True)}
 
 
 _NUMBERED = re.compile(r"([IVX]+|[A-Za-zĐđ]|\d+(?:\.\d+)*)[.)/] +(.+)")
 _BULLETS = tuple("-–+*•")
 
 
-def _parse_criterion_row(table: Table, row: SheetRow, merge_ends: Mapping[str, int]) -> _Line:
-    """Parse a row. ``merge_ends`` maps the first cell of each merged range to its last row."""
-    columns = _map_fields_to_first_column(table)
-    cells = {field_id: row.cells[column] for field_id, column in columns.items() if column in row.cells}
-    place = format_cell_reference(table.sheet, columns.get("name", 1), row.number)
-    has_merged_points = "maximum" in cells and row.number <= merge_ends.get(cells["maximum"].place, 0)
+def _parse_criterion_row(table: Table, row: SheetRow, last_rows_by_merged_cell: Mapping[str, int]) -> _Line:
+    """Parse a row. ``last_rows_by_merged_cell`` maps the first cell of each merged range to its last row."""
+    columns_by_field = _map_fields_to_first_column(table)
+    cells_by_field = {
+        field_id: row.cells[column] for field_id, column in columns_by_field.items() if column in row.cells
+    }
+    cell_ref = format_cell_reference(table.sheet, columns_by_field.get("name", 1), row.number)
+    has_merged_points = "maximum" in cells_by_field and row.number <= last_rows_by_merged_cell.get(
+        cells_by_field["maximum"].cell_ref, 0
+    )
 
-    criterion = _read_criterion_texts(cells)
+    criterion = _read_criterion_texts(cells_by_field)
     code = criterion.code.replace(",", ".")  # a spreadsheet turns 1.1 into the number 1,1
-    if "group" not in columns:
+    if "group" not in columns_by_field:
         code = code.strip(".)-+*– ")
 
     points_column, kind_of_column = _find_points_in_other_column(table, row)
@@ -289,13 +296,13 @@ def _parse_criterion_row(table: Table, row: SheetRow, merge_ends: Mapping[str, i
         maximum = f"{points.normalize():f}".replace(".", ",")
 
     return _Line(
-        typed=replace(criterion, code=code, maximum=maximum),
-        place=place,
-        filled=cells.keys(),
+        criterion=replace(criterion, code=code, maximum=maximum),
+        cell_ref=cell_ref,
+        filled_fields=cells_by_field.keys(),
         level=next(level for level, pattern in enumerate(_LEVELS) if re.fullmatch(pattern, code)),
         points=points,
         signed_kind=signed_kind or kind_of_column,
-        points_place=cells["maximum"].place if has_merged_points else place,
+        points_cell_ref=cells_by_field["maximum"].cell_ref if has_merged_points else cell_ref,
         is_bulleted=criterion.code.startswith(_BULLETS) or criterion.name.startswith(_BULLETS),
     )
 
@@ -312,8 +319,10 @@ def _read_criterion_texts(cells: Mapping[str, Cell]) -> TypedCriterion:
 def _find_points_in_other_column(table: Table, row: SheetRow) -> tuple[int, str]:
     """Return the column, such as “Điểm trừ”, that has the points of a row without a maximum, and its kind."""
     if _map_fields_to_first_column(table)["maximum"] not in row.cells:
-        for column in sorted(row.cells.keys() - table.columns.keys()):
-            kinds = list_criterion_kinds_in_name(" ".join(table.header.texts.get(column, ())), is_part=True)
+        for column in sorted(row.cells.keys() - table.fields_by_column.keys()):
+            kinds = list_criterion_kinds_in_name(
+                " ".join(table.header.headings_by_column.get(column, ())), is_part=True
+            )
             if len(kinds) == 1:
                 return column, kinds[0]
     return 0, ""
@@ -326,30 +335,37 @@ def _join_lines_that_share_points(lines: Sequence[_Line]) -> tuple[list[_Line], 
     """
     kept_lines: list[_Line] = []
     joined_rows: list[SkippedRow] = []
-    for _, (first_line, *other_lines) in groupby(lines, key=lambda line: line.points_place):
-        names = [first_line.typed.name]
-        evidence = first_line.typed.evidence
+    for _, (first_line, *other_lines) in groupby(lines, key=lambda line: line.points_cell_ref):
+        names = [first_line.criterion.name]
+        evidence = first_line.criterion.evidence
         guidance_lines = []
         for line in other_lines:
-            evidence = evidence or line.typed.evidence
+            evidence = evidence or line.criterion.evidence
             if line.is_bulleted and not first_line.is_bulleted:
-                criterion = TypedCriterion(name=line.typed.name)
+                criterion = TypedCriterion(name=line.criterion.name)
                 guidance_lines.append(
-                    replace(line, typed=criterion, filled=(), level=len(_LEVELS), points=Decimal(0), signed_kind="")
+                    replace(
+                        line,
+                        criterion=criterion,
+                        filled_fields=(),
+                        level=len(_LEVELS),
+                        points=Decimal(0),
+                        signed_kind="",
+                    )
                 )
-            elif line.typed.name not in {"", names[-1]}:  # a merged name repeats in each of its rows
-                names.append(line.typed.name)
-                joined_rows.append(SkippedRow(line.place, line.typed.name, "shared_points"))
+            elif line.criterion.name not in {"", names[-1]}:  # a merged name repeats in each of its rows
+                names.append(line.criterion.name)
+                joined_rows.append(SkippedRow(line.cell_ref, line.criterion.name, "shared_points"))
 
-        criterion = replace(first_line.typed, name="; ".join(filter(None, names)), evidence=evidence)
-        kept_lines += [replace(first_line, typed=criterion), *guidance_lines]
+        criterion = replace(first_line.criterion, name="; ".join(filter(None, names)), evidence=evidence)
+        kept_lines += [replace(first_line, criterion=criterion), *guidance_lines]
     return kept_lines, joined_rows
 
 
 def _list_criteria_of_flat_table(lines: Sequence[_Line]) -> Iterator[TypedCriterion | SkippedRow]:
     """Read a table that names each criterion's group in a column."""
     for line in lines:
-        yield line.to_criterion() if line.typed.code or line.typed.maximum else line.to_skipped_row("detail")
+        yield line.to_criterion() if line.criterion.code or line.criterion.maximum else line.to_skipped_row("detail")
 
 
 def _flatten_nested_criteria(lines: Sequence[_Line], parent: TypedCriterion) -> Iterator[TypedCriterion | SkippedRow]:
@@ -357,7 +373,7 @@ def _flatten_nested_criteria(lines: Sequence[_Line], parent: TypedCriterion) -> 
     for position, (line, children) in enumerate(_group_rows_under_top_level(lines), start=1):
         is_part = line.level < _PART_LEVELS
         kinds = list_criterion_kinds_in_name(
-            line.typed.name, is_part=is_part or any(child.points for child in children)
+            line.criterion.name, is_part=is_part or any(child.points for child in children)
         )
         criterion = line.to_criterion(kinds[0] if len(kinds) == 1 else parent.kind)
 
@@ -381,12 +397,12 @@ def _flatten_line(
     direct_children = [child for child, _ in _group_rows_under_top_level(children) if child in share_lines]
     child_points = sum(child.points for child in direct_children)
     adds_up = line.points in {0, child_points}
-    has_points = any(child.points or re.search(r"\d", child.typed.maximum) for child in share_lines)
+    has_points = any(child.points or re.search(r"\d", child.criterion.maximum) for child in share_lines)
 
     if child_points and criterion.kind != CriterionKind.DEDUCTION and _are_grades(direct_children):
         # The children are alternative grades of one criterion.
         best_grade = max(direct_children, key=lambda child: child.points)
-        yield replace(criterion, maximum=criterion.maximum or best_grade.typed.maximum)
+        yield replace(criterion, maximum=criterion.maximum or best_grade.criterion.maximum)
         yield from _skip_lines(children, "grade")
     elif line.level < _PART_LEVELS and has_points:
         # The line heads a group of criteria.
@@ -398,7 +414,7 @@ def _flatten_line(
         if _may_be_grades(direct_children) and criterion.kind == CriterionKind.POINTS:
             yield line.to_skipped_row("divided")
         yield from _flatten_nested_criteria(children, criterion)
-    elif criterion.maximum or "code" in line.filled:
+    elif criterion.maximum or "code" in line.filled_fields:
         yield criterion
         yield from _flatten_guidance(criterion, children)
     else:
@@ -422,12 +438,12 @@ def _may_be_grades(lines: Sequence[_Line]) -> bool:
     """Return whether the rows may be alternative grades: unnumbered, with strictly rising or falling points."""
     points = [line.points for line in lines]
     is_graded = len(set(points)) == len(points) > 1 and sorted(points) in (points, points[::-1])
-    return is_graded and not any(line.typed.code[-1:].isdigit() for line in lines)
+    return is_graded and not any(line.criterion.code[-1:].isdigit() for line in lines)
 
 
 def _are_grades(lines: Sequence[_Line]) -> bool:
     have_distinct_points = len({line.points for line in lines}) == len(lines)
-    return have_distinct_points and are_alternative_grades([line.typed.name for line in lines])
+    return have_distinct_points and are_alternative_grades([line.criterion.name for line in lines])
 
 
 def _group_rows_under_top_level(lines: Sequence[_Line]) -> list[tuple[_Line, list[_Line]]]:

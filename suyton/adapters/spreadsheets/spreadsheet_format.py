@@ -6,9 +6,9 @@ from dataclasses import dataclass, field
 from functools import cached_property
 from typing import Protocol, Self
 
-from suyton.adapters.spreadsheets.headings import Clues, list_column_keys
+from suyton.adapters.spreadsheets.headings import ColumnPatterns, list_column_keys
 from suyton.adapters.spreadsheets.score_sheet_reading import CellError
-from suyton.adapters.spreadsheets.table_finding import ColumnGuesser, SheetRow, Table
+from suyton.adapters.spreadsheets.tables import ColumnGuesser, SheetRow, Table
 from suyton.adapters.spreadsheets.user_mapping import IGNORED, UNCLEAR_MARK, SavedMapping, SpreadsheetMapping
 from suyton.domain.names import fold_for_search
 from suyton.domain.text.abbreviations import canonicalize_award_name, index_name_variants
@@ -48,7 +48,7 @@ class Column:
     """Maps the drop-down's labels to codes; empty for free text."""
     is_needed: bool = False
     """Whether every row needs a value. The first needed column is the row's name."""
-    also_headed: tuple[str, ...] = ()
+    other_headings: tuple[str, ...] = ()
     """Alternative headings that offices use in their own lists."""
     guess: Callable[[str], str] | None = None
     """Guesses the code of a text that is not a choice; returns "" if it cannot tell."""
@@ -58,7 +58,7 @@ class Column:
     """The wording key of the error for a text that is not understood."""
     ambiguous: str = ""
     """The wording key to use instead if the text has several meanings, which it gets as `others` and `last`."""
-    clues: Clues = field(default_factory=Clues)
+    column_patterns: ColumnPatterns = field(default_factory=ColumnPatterns)
     asks_if_empty: bool = False
     """Whether the user is asked for one value for all rows that have none."""
     derived_from: str = ""
@@ -87,21 +87,21 @@ class Column:
     @cached_property
     def _codes(self) -> dict[str, str]:
         """The codes by normalized label, whether current or former."""
-        former = {
-            label.replace(now, then, 1): code
-            for then, now in RENAMED.items()
+        codes_by_former_label = {
+            label.replace(current_label, old_label, 1): code
+            for old_label, current_label in RENAMED.items()
             for label, code in self.choices.items()
-            if label.startswith(now)
+            if label.startswith(current_label)
         }
-        return index_name_variants(former | dict(self.choices))
+        return index_name_variants(codes_by_former_label | dict(self.choices))
 
     @cached_property
     def _codes_without_accents(self) -> dict[str, str]:
         """The codes by normalized label without accents; "" where two choices would have the same label."""
         codes: dict[str, str] = {}
         for label, code in self._codes.items():
-            plain = fold_for_search(label)
-            codes[plain] = code if codes.get(plain, code) == code else ""
+            unaccented_label = fold_for_search(label)
+            codes[unaccented_label] = code if codes.get(unaccented_label, code) == code else ""
         return codes
 
     def find_choice(self, text: str) -> str:
@@ -136,11 +136,11 @@ class RowPart:
     """The texts for one entry of a row that has several, by field id."""
 
     texts: dict[str, str]
-    columns: dict[str, int] = field(default_factory=dict)
+    columns_by_field: dict[str, int] = field(default_factory=dict)
     """The column that each text comes from."""
-    guessed: set[str] = field(default_factory=set)
+    guessed_fields: set[str] = field(default_factory=set)
     """The fields whose text only probably belongs to this entry."""
-    doubts: Sequence[str] = ()
+    blocking_texts: Sequence[str] = ()
     """The texts about which the user must say whether the entry is imported."""
     skippable_field: str | None = None
     """If this field's text is not understood, the reader guesses that the part is to be skipped."""
@@ -185,7 +185,7 @@ class SpreadsheetFormat:
     build_splitter: Callable[[Table], RowSplitter] | None = None
     """Without it, a row has an entry for each value of the field whose clues have `split`."""
     guess_more_columns: ColumnGuesser | None = None
-    labels: Sequence[Column] = ()
+    title_columns: Sequence[Column] = ()
     """The fields that only titles and group rows give. `refine` must remove them."""
     decision_field: str = ""
     """The field of the decision's number, if the rows are granted awards. Words such as “proposed” then stop them."""
@@ -213,20 +213,20 @@ class Question:
     guess: str
     """The reader's guess, or the answer that was given for an earlier spreadsheet."""
     answer: str
-    rows: int = 0
+    row_count: int = 0
     is_name: bool = False
     is_remembered: bool = False
     options: Mapping[str, str] = dataclasses.field(default_factory=dict)
     """The labels of the possible answers by value, if they are not the column's choices."""
     label: str = ""
     """What is asked, if `field` is no column."""
-    facts: Mapping[str, str] = dataclasses.field(default_factory=dict)
+    params: Mapping[str, str] = dataclasses.field(default_factory=dict)
     """What the labels of the answers need, if it is one of the `LAYOUT_QUESTIONS`."""
 
     @classmethod
-    def about_layout(cls, field_id: str, text: str, answer: str, guess: str = "", **facts: str) -> Self:
+    def about_layout(cls, field_id: str, text: str, answer: str, guess: str = "", **params: str) -> Self:
         """Build one of the `LAYOUT_QUESTIONS`; it stays unanswered if ``answer`` is not one of its options."""
-        return cls(field_id, text, guess, answer if answer in LAYOUT_QUESTIONS[field_id] else "", facts=facts)
+        return cls(field_id, text, guess, answer if answer in LAYOUT_QUESTIONS[field_id] else "", params=params)
 
     @property
     def value(self) -> str:
@@ -261,10 +261,10 @@ class SpreadsheetEntry:
     """
 
     values: dict[str, str]
-    places: Mapping[str, str]
+    cell_refs: Mapping[str, str]
     """The cell reference of each column, including empty cells."""
-    faults: list[CellError] = field(default_factory=list)
-    lacking: Mapping[str, str] = field(default_factory=dict)
+    errors: list[CellError] = field(default_factory=list)
+    missing_columns: Mapping[str, str] = field(default_factory=dict)
     """The headings of the columns that its spreadsheet does not have."""
     origin: tuple[int, int] = (0, 0)
     """The numbers of its table and its row. A row with two awards makes two entries."""
@@ -273,21 +273,21 @@ class SpreadsheetEntry:
     texts: Mapping[str, str] = field(default_factory=dict)
     """What the values were read from."""
     questions: list[Question] = field(default_factory=list)
-    unread: tuple[str, ...] = ()
+    unread_texts: tuple[str, ...] = ()
     """The texts in the row's columns that are not read."""
-    unused: tuple[str, ...] = ()
+    unused_texts: tuple[str, ...] = ()
     """The words in the row's other columns that none of its entries has."""
     retyped_cell: str = ""
     """The name's cell, if the user typed the name instead."""
     skippable_field: str | None = None
     """That of its `RowPart`."""
 
-    def build_cell_error(self, column: str, sentence: str, **facts: str) -> CellError:
-        """Build an error for this row's cell in ``column``."""
-        if sentence == "fault.missing" and column in self.lacking:
-            sentence = "cell_fault.column_missing"
-            facts = {"column": self.lacking[column]}
-        return CellError(self.places[column], sentence, facts)
+    def build_cell_error(self, field_id: str, message_key: str, **params: str) -> CellError:
+        """Build an error for this row's cell in ``field_id``."""
+        if message_key == "fault.missing" and field_id in self.missing_columns:
+            message_key = "cell_fault.column_missing"
+            params = {"column": self.missing_columns[field_id]}
+        return CellError(self.cell_refs[field_id], message_key, params)
 
 
 @dataclass(frozen=True)
@@ -299,17 +299,19 @@ class ParsedSpreadsheet:
     rows: tuple[SpreadsheetEntry, ...] = ()
     tables: tuple[Table, ...] = ()
     questions: tuple[Question, ...] = ()
-    dropped: tuple[SpreadsheetEntry, ...] = ()
+    dropped_entries: tuple[SpreadsheetEntry, ...] = ()
     """The entries that an answer leaves out."""
     titles: tuple[Title, ...] = ()
 
     def collect_reusable_corrections(self) -> SavedMapping:
         """Collect the user's column and value corrections that also apply to later files."""
-        columns = {}
+        fields_by_heading_key = {}
         for table in self.tables:
-            for number, key in list_column_keys(table.header.texts).items():
-                if table.should_be_imported and table.columns.get(number) != table.guessed_columns.get(number):
-                    columns[key] = table.columns.get(number, IGNORED)
+            for column_number, key in list_column_keys(table.header.headings_by_column).items():
+                if table.should_be_imported and table.fields_by_column.get(
+                    column_number
+                ) != table.guessed_fields_by_column.get(column_number):
+                    fields_by_heading_key[key] = table.fields_by_column.get(column_number, IGNORED)
 
         remembered_fields = {
             column.id for column in self.spreadsheet_format.columns if column.choices and column.is_remembered
@@ -318,4 +320,4 @@ class ParsedSpreadsheet:
         for question in self.questions:
             if question.field in remembered_fields and question.text and not question.is_name and question.answer:
                 answers.setdefault(question.field, {})[question.text] = question.answer
-        return SavedMapping(columns, answers)
+        return SavedMapping(fields_by_heading_key, answers)

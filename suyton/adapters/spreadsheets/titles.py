@@ -5,11 +5,11 @@ from collections.abc import Collection, Iterable, Iterator
 from dataclasses import replace
 from itertools import chain
 
-from suyton.adapters.spreadsheets.headings import Clues
+from suyton.adapters.spreadsheets.headings import ColumnPatterns
 from suyton.adapters.spreadsheets.remarks import to_question_text
 from suyton.adapters.spreadsheets.row_kinds import is_frame_text
 from suyton.adapters.spreadsheets.spreadsheet_format import TITLE_PREFIX, Column, Title
-from suyton.adapters.spreadsheets.table_finding import Table
+from suyton.adapters.spreadsheets.tables import Table
 from suyton.adapters.spreadsheets.user_mapping import IGNORED, Answers
 from suyton.domain.text.phrases import strip_bullet
 
@@ -18,7 +18,9 @@ class TitleReader:
     """Reads the values of titles. What the user has typed for a title replaces what its words say."""
 
     def __init__(self, columns: Iterable[Column], answers: Answers) -> None:
-        self._readers = {column.id: column.clues.read_label for column in columns if column.clues.read_label}
+        self._readers = {
+            column.id: column.column_patterns.read_label for column in columns if column.column_patterns.read_label
+        }
         self._answers: dict[str, dict[str, str]] = {field_id: {} for field_id in self._readers}
         for field_id, answers_by_text in self._answers.items():
             for text, answer in answers.get(TITLE_PREFIX + field_id, {}).items():
@@ -26,35 +28,37 @@ class TitleReader:
                 answers_by_text[strip_bullet(text)] = answer
                 answers_by_text[text] = answer
 
-    def correct_clues(self, column: Column) -> Clues:
+    def correct_column_patterns(self, column: Column) -> ColumnPatterns:
         """Return the column's clues, with the user's corrections in their reading of titles."""
         answers = self._answers.get(column.id)
         if not answers:
-            return column.clues
+            return column.column_patterns
         read_label = self._readers[column.id]
-        return replace(column.clues, read_label=lambda text: answers.get(to_question_text(text)) or read_label(text))
+        return replace(
+            column.column_patterns, read_label=lambda text: answers.get(to_question_text(text)) or read_label(text)
+        )
 
-    def list_titles(self, tables: Iterable[Table], asked: Collection[str]) -> Iterator[Title]:
+    def list_titles(self, tables: Iterable[Table], questioned_texts: Collection[str]) -> Iterator[Title]:
         """Yield each distinct title or group label, with its number of rows and the field values that it gives them.
 
         A sheet's name, a letterhead's motto and our template's instructions are left out, unless they give a value or
-        are ``asked`` about.
+        are ``questioned_texts`` about.
         """
         row_counts, frame_texts = _count_rows_under_titles(tables)
         titles: dict[str, Title] = {}
         for text, row_count in row_counts.items():
-            key = to_question_text(text)
+            question_text = to_question_text(text)
             guesses = {field_id: value for field_id, read_label in self._readers.items() if (value := read_label(text))}
             answers = {
-                field_id: answers_by_text[key]
+                field_id: answers_by_text[question_text]
                 for field_id, answers_by_text in self._answers.items()
-                if answers_by_text.get(key)
+                if answers_by_text.get(question_text)
             }
             values = {field_id: value for field_id, value in (guesses | answers).items() if value != IGNORED}
 
-            if key and (guesses or answers or key in asked or text not in frame_texts):
-                earlier_row_count = titles[key].rows if key in titles else 0
-                titles[key] = Title(key, earlier_row_count + row_count, values, answers)
+            if question_text and (guesses or answers or question_text in questioned_texts or text not in frame_texts):
+                earlier_row_count = titles[question_text].rows if question_text in titles else 0
+                titles[question_text] = Title(question_text, earlier_row_count + row_count, values, answers)
         yield from titles.values()
 
 
@@ -63,7 +67,7 @@ def _count_rows_under_titles(tables: Iterable[Table]) -> tuple[Counter[str], set
     row_counts: Counter[str] = Counter()
     frame_texts = set()
     for table in tables:
-        rows = (row for row in table.rows if table.should_import_row(row) or row.reason == "blank")
+        rows = (row for row in table.rows if table.should_import_row(row) or row.skip_reason == "blank")
         for labels, row_count in Counter(row.labels for row in rows).items():
             for text in dict.fromkeys(chain.from_iterable(labels)):
                 row_counts[text] += row_count

@@ -20,14 +20,14 @@ _LABEL_WORDS = frozenset(f"{_LABELS} {fold_for_search(_LABELS)}".split())
 _WORD = re.compile(r"[^\W\d_]+|\d+")
 
 
-def find_unused_words(column: Column, text: str, used: Collection[str], *, is_name: bool) -> str:
-    """Return a cell's text from the first to the last word that is in none of the ``used`` texts."""
-    if text in used or is_tick(column.clues, text) or NO_TICK.fullmatch(text):
+def find_unused_words(column: Column, text: str, used_texts: Collection[str], *, is_name: bool) -> str:
+    """Return a cell's text from the first to the last word that is in none of the ``used_texts`` texts."""
+    if text in used_texts or is_tick(column.column_patterns, text) or NO_TICK.fullmatch(text):
         return ""
 
     chunks = _split_into_chunks(text, is_name)
     unused_words = set[str]().union(*(words for _, words in chunks))
-    for used_text in used:
+    for used_text in used_texts:
         unused_words -= _collect_words(used_text)
     if not unused_words or column.find_choice(text):
         return ""

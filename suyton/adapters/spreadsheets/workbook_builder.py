@@ -4,7 +4,7 @@ from bisect import bisect_left, bisect_right
 from collections.abc import Iterable
 from dataclasses import dataclass, field, replace
 
-from suyton.adapters.spreadsheets.cells import Cell, DisplayedValue, FileUnusable, Merged, Row, WorksheetPage
+from suyton.adapters.spreadsheets.cells import Cell, DisplayedValue, FileUnusable, MergedRange, Row, WorksheetPage
 from suyton.adapters.spreadsheets.limits import LIMITS, ReadLimits
 
 MAX_SHEETS = 40
@@ -21,7 +21,7 @@ class _Sheet:
     is_hidden: bool
     rows: dict[int, Row] = field(default_factory=dict)
     columns: set[int] = field(default_factory=set)
-    merged: list[Merged] = field(default_factory=list)
+    merged: list[MergedRange] = field(default_factory=list)
     hidden_rows: set[int] = field(default_factory=set)
     hidden_columns: list[range] = field(default_factory=list)
     comments: list[tuple[int, str]] = field(default_factory=list)
@@ -61,10 +61,10 @@ class WorkbookBuilder:
         self._count_against_size_limits(1, displayed.text)
 
         sheet.rows[row][column] = Cell(
-            place=reference,
+            cell_ref=reference,
             text=displayed.text,
             number=displayed.number,
-            fault=displayed.fault,
+            error_code=displayed.error_code,
             is_struck=is_struck,
             date_style=displayed.date_style,
         )
@@ -76,11 +76,11 @@ class WorkbookBuilder:
 
     def check_size_in_advance(self, cells_per_row: Iterable[int]) -> None:
         """Refuse a file by a quick count of its filled cells, since reading them takes twenty times as long."""
-        cells = 0
-        for rows, count in enumerate(filter(None, cells_per_row), 1):
-            cells += count
-            _check_limit(rows, self._limits.rows, "too_many_rows")
-            _check_limit(cells, self._limits.cells, "too_many_cells")
+        cell_count = 0
+        for row_count, cells_in_row in enumerate(filter(None, cells_per_row), 1):
+            cell_count += cells_in_row
+            _check_limit(row_count, self._limits.rows, "too_many_rows")
+            _check_limit(cell_count, self._limits.cells, "too_many_cells")
 
     def hide_columns(self, columns: range) -> None:
         self._sheets[-1].hidden_columns.append(columns)
@@ -90,7 +90,7 @@ class WorkbookBuilder:
         if row in self._sheets[-1].rows:
             self._sheets[-1].hidden_rows.add(row)
 
-    def add_merged_range(self, area: Merged) -> None:
+    def add_merged_range(self, area: MergedRange) -> None:
         top, left, bottom, right = area
         if bottom >= top and right >= left:
             self._sheets[-1].merged.append(area)

@@ -66,5 +66,5 @@ def parse_book(kind, book, mapping=None, saved=None):
 
 def pick_fields(filled, fields):
     """Assert that no row has a fault, and return these fields of each row, joined by `|`."""
-    assert [fault for row in filled.rows for fault in row.faults] == []
+    assert [fault for row in filled.rows for fault in row.errors] == []
     return ["|".join(row.values[name] for name in fields.split()) for row in filled.rows]

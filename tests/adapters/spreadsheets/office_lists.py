@@ -8,7 +8,7 @@ from openpyxl import Workbook
 from suyton.adapters.spreadsheets.spreadsheet_format import Column
 
 PEOPLE = [
-    Column("name", "Họ tên", is_needed=True, also_headed=("Họ và tên",)),
+    Column("name", "Họ tên", is_needed=True, other_headings=("Họ và tên",)),
     Column(
         "award",
         "Hình thức khen thưởng",

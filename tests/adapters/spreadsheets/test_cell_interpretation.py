@@ -51,7 +51,7 @@ def test_a_column_that_can_be_read_in_two_ways_is_asked_about_once(births, numbe
     assert [(question.text, question.value) for question in filled.questions if question.field == "day_order"] == [
         (question_text, "")
     ]
-    assert [fault.place for fault in filled.rows[0].faults] == ["Sheet!B2"]
+    assert [fault.place for fault in filled.rows[0].errors] == ["Sheet!B2"]
     day_first, month_first = (
         parse_sheets("proposals", book, day_order={question_text: order}) for order in ("day_first", "month_first")
     )
@@ -103,7 +103,7 @@ def test_the_order_is_a_guess_if_no_date_in_excels_default_format_tells_it():
     filled = parse_sheets("proposals", book)
     [question] = (question for question in filled.questions if question.field == "day_order")
     assert (question.guess, pick_fields(filled, "birth")) == ("day_first", ["04/03/1985", "02/01/1990"])
-    assert [error for entry in filled.rows for error in entry.faults] == []
+    assert [error for entry in filled.rows for error in entry.errors] == []
     answered = parse_sheets("proposals", book, day_order={question.text: "month_first"})
     assert pick_fields(answered, "birth") == ["03/04/1985", "01/02/1990"]
 

@@ -57,7 +57,7 @@ def test_a_list_filled_before_its_choices_were_renamed_is_still_read(offered):
         )
         today = build_choice_column(WORDING.format_message(language, key), key)
         (row,) = entry_reading.parse_spreadsheet(BytesIO(earlier), SpreadsheetFormat([today])).rows
-        assert (row.values, row.faults) == ({"asked": key}, [])
+        assert (row.values, row.errors) == ({"asked": key}, [])
 
 
 def test_the_wording_has_the_current_label_of_each_renamed_choice_and_not_its_old_one():
@@ -72,4 +72,4 @@ def test_a_word_that_was_never_a_choice_is_named_by_its_cell():
         ("List", "Options"), hint="", columns=[column], rows=[{"asked": "Người kiểm tra sổ"}]
     )
     (row,) = entry_reading.parse_spreadsheet(BytesIO(filled), SpreadsheetFormat([column])).rows
-    assert [(fault.place, fault.sentence) for fault in row.faults] == [("List!A4", "cell_fault.no_choice")]
+    assert [(fault.place, fault.sentence) for fault in row.errors] == [("List!A4", "cell_fault.no_choice")]

@@ -132,7 +132,7 @@ def test_every_award_of_a_row_is_proposed(name):
 )
 def test_an_award_is_known_with_its_giver_or_asked_about(text, award):
     [row] = parse_book("proposals", build_book(f"Họ và tên|Hình thức khen thưởng\nLê Văn An|{text}")).rows
-    assert (row.values["award_id"], bool(row.faults)) == (award, not award)
+    assert (row.values["award_id"], bool(row.errors)) == (award, not award)
 
 
 @pytest.mark.parametrize(
@@ -210,8 +210,8 @@ def test_hidden_and_struck_rows_are_skipped_until_they_are_ticked():
     book.active["A4"].font = Font(strike=True)
     filled = parse_book("proposals", book)
     assert pick_fields(filled, "subject_name") == ["Lê Văn An"]
-    assert [row.reason for row in filled.tables[0].rows] == ["heading", "", "hidden", "struck"]
-    assert filled.tables[1].reason == "hidden_sheet"
+    assert [row.skip_reason for row in filled.tables[0].rows] == ["heading", "", "hidden", "struck"]
+    assert filled.tables[1].skip_reason == "hidden_sheet"
     tables = TableMapping(table=1, rows={2: False, 4: True}), TableMapping(table=2, is_read=True, last_row=2)
     corrected = parse_book("proposals", book, SpreadsheetMapping(tables))
     assert pick_fields(corrected, "subject_name") == ["Lê Văn Tư", "Lê Văn An"]
@@ -221,7 +221,10 @@ def test_corrected_headings_and_answers_serve_for_the_next_list():
     text = "Bảng kê|năm 2026\nNgười|Mục xin\nLê Văn An|Loại A\nLê Văn Ba|Loại A\nLê Văn Tư|Loại B"
     table = TableMapping(header_row=2, columns={"B": "award_id"})
     questions = parse_book("proposals", build_book(text), SpreadsheetMapping((table,))).questions
-    assert [(question.text, question.rows) for question in questions if question.text] == [("Loại A", 2), ("Loại B", 1)]
+    assert [(question.text, question.row_count) for question in questions if question.text] == [
+        ("Loại A", 2),
+        ("Loại B", 1),
+    ]
     answers = {"award_id": {"Loại A": WORKER, "Loại B": "-"}, "summary": {"": "Tốt"}}
     filled = parse_book("proposals", build_book(text), SpreadsheetMapping((table,), answers))
     assert pick_fields(filled, "award_id summary") == [f"{WORKER}|Tốt"] * 2  # good
@@ -315,7 +318,7 @@ def test_a_school_list_gives_its_award_in_the_title_and_withdraws_in_a_remark():
     assert pick_fields(filled, "subject_name address occupation award_id") == [
         f"Hà Thị Mai|THPT Ba Bể|other_leader|{FIGHTER}"
     ]
-    assert filled.tables[0].rows[-1].reason == "withdrawn"
+    assert filled.tables[0].rows[-1].skip_reason == "withdrawn"
 
 
 def test_lines_of_a_decision_are_read_as_a_list():
@@ -371,7 +374,7 @@ def test_a_name_heading_may_be_divided_before_its_last_word():
 def test_a_remark_withdraws_a_row_also_with_its_reason(remark):
     # In English: LĐTT: Advanced Worker
     filled = parse_book("proposals", build_book(f"Họ tên|Danh hiệu|Ghi chú\nLa Văn Sơn|LĐTT|{remark}"))
-    assert (filled.rows, filled.tables[0].rows[1].reason) == ((), "withdrawn")
+    assert (filled.rows, filled.tables[0].rows[1].skip_reason) == ((), "withdrawn")
 
 
 @pytest.mark.parametrize(
@@ -387,4 +390,4 @@ def test_a_remark_withdraws_a_row_also_with_its_reason(remark):
 )
 def test_the_column_of_the_awarding_body_decides_which_award_is_proposed(award, giver, award_id):
     [row] = parse_book("proposals", build_book(f"Họ tên|Danh hiệu|Cấp khen\nLa Văn Sơn|{award}|{giver}")).rows
-    assert (row.values["award_id"], bool(row.faults)) == (award_id, not award_id)
+    assert (row.values["award_id"], bool(row.errors)) == (award_id, not award_id)

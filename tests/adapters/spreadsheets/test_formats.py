@@ -90,7 +90,10 @@ def test_a_formula_that_gives_empty_text_is_an_empty_cell():
     formula = '<f>IF(B1="","",1)</f>'
     content = build_xlsx_row(f'<c t="str">{formula}<v></v></c><c t="str">{formula}<v>Huệ</v></c><c>{formula}<v/></c>')
     [page] = read_sheets(content)
-    assert [(cell.place, cell.fault) for cell in page.rows[1].values()] == [("Sheet!B1", ""), ("Sheet!C1", "formula")]
+    assert [(cell.cell_ref, cell.error_code) for cell in page.rows[1].values()] == [
+        ("Sheet!B1", ""),
+        ("Sheet!C1", "formula"),
+    ]
 
 
 PLAIN = build_xlsx(["Huệ", 7])
@@ -136,7 +139,7 @@ def test_a_workbook_that_xlrd_refuses_is_read_without_its_formatting():
 )
 def test_an_ods_cell_is_read_as_it_is_shown(text, cell, shown):
     [page] = read_sheets(build_ods(build_ods_row(text, cell=cell)))
-    assert (page.rows[1][1].text, page.rows[1][1].fault) == shown
+    assert (page.rows[1][1].text, page.rows[1][1].error_code) == shown
 
 
 def test_each_table_of_a_word_file_is_a_worksheet():
@@ -160,7 +163,7 @@ def test_each_table_of_a_word_file_is_a_worksheet():
         ["Ma Văn Khải"],
         ["Lý Văn Sùng"],
     ]
-    assert page.rows[2][3].place == "#2!C2"
+    assert page.rows[2][3].cell_ref == "#2!C2"
     assert page.merged == ((2, 1, 2, 2), (3, 3, 4, 3))
     assert (list_struck_rows(page), page.hidden_rows) == ([4], {5})
 

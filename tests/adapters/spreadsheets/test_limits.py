@@ -7,7 +7,7 @@ from openpyxl.styles import Font
 
 from suyton.adapters.spreadsheets import limits, table_finding, workbook_builder
 from suyton.adapters.spreadsheets.cells import FileUnusable
-from suyton.adapters.spreadsheets.headings import Heading
+from suyton.adapters.spreadsheets.headings import FieldSpec
 from suyton.adapters.spreadsheets.limits import LIMITS
 from suyton.adapters.spreadsheets.workbook import read_worksheets
 from suyton.wording import LANGUAGES, Wording
@@ -61,12 +61,12 @@ def test_a_cell_far_to_the_right_is_read_and_one_that_is_only_formatted_is_not()
     book.active["XFD1"] = "ghi chú"
     book.active["A1048576"].font = Font(bold=True)
     [page] = read_worksheets(BytesIO(save_workbook(book)))
-    assert [cell.place for row in page.rows.values() for cell in row.values()] == ["Sheet!A1", "Sheet!XFD1"]
+    assert [cell.cell_ref for row in page.rows.values() for cell in row.values()] == ["Sheet!A1", "Sheet!XFD1"]
 
 
 def test_a_sheet_of_nothing_but_headings_is_refused(monkeypatch):
     monkeypatch.setattr(table_finding, "MAX_HEADER_CELLS", 20)
-    name = [Heading("name", ("Họ và tên",), is_needed=True)]
+    name = [FieldSpec("name", ("Họ và tên",), is_needed=True)]
 
     def find(text):
         return table_finding.find_tables(read_worksheets(BytesIO(text.encode())), name)

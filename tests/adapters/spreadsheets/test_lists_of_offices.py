@@ -15,7 +15,7 @@ from suyton.adapters.spreadsheets.legacy_encodings import decode_legacy_font
 from suyton.adapters.spreadsheets.spreadsheet_format import Column, ParsedSpreadsheet, SpreadsheetFormat
 from tests.adapters.spreadsheets.office_lists import PEOPLE, build_table_file, build_workbook_file
 
-UNITS = [Column("name", "Đơn vị", is_needed=True, also_headed=("Tên đơn vị",)), Column("bloc", "Khối thi đua")]
+UNITS = [Column("name", "Đơn vị", is_needed=True, other_headings=("Tên đơn vị",)), Column("bloc", "Khối thi đua")]
 HEADS = ["TT", "Họ và tên", "Hình thức khen thưởng (đề nghị)", "Thành tích", "Ghi chú"]
 
 
@@ -25,7 +25,7 @@ def parse_list(content: bytes, columns: list[Column] = PEOPLE) -> ParsedSpreadsh
 
 def list_skipped(filled: ParsedSpreadsheet) -> list[str]:
     rows = (row for table in filled.tables for row in table.rows)
-    return [row.text for row in rows if row.reason in {"part", "total", "note"}]
+    return [row.text for row in rows if row.skip_reason in {"part", "total", "note"}]
 
 
 def test_an_official_letter_with_its_list_is_read_and_the_rest_is_named():
@@ -52,7 +52,7 @@ def test_an_official_letter_with_its_list_is_read_and_the_rest_is_named():
         second.append([1, "Ma Văn Tú", "“Lao động tiên tiến”", "Đỡ đẻ 12 ca"])
 
     filled = parse_list(build_workbook_file(fill))
-    assert [(*row.values.values(), row.faults) for row in filled.rows] == [
+    assert [(*row.values.values(), row.errors) for row in filled.rows] == [
         ("Nguyễn Thị Lan", "advanced_worker", "Mổ 300 ca", []),  # 300 operations
         ("Trần Văn Bình", "advanced_worker", "Trực 40 đêm", []),  # 40 night shifts
         ("Lê Thị Hoa", "grassroots_emulation_fighter", "Hai sáng kiến", []),  # two initiatives
@@ -108,7 +108,7 @@ def test_a_cell_is_what_a_person_sees():
         "Dòng một\nDòng hai",  # line one, line two
         "Hoàn thành",  # completed
     ]
-    assert [row.faults[0].sentence for row in rows[6:]] == ["cell_fault.error", "cell_fault.formula"]
+    assert [row.errors[0].sentence for row in rows[6:]] == ["cell_fault.error", "cell_fault.formula"]
 
 
 def build_opendocument() -> bytes:
@@ -156,7 +156,7 @@ LINES = "Họ tên{0}Hình thức khen thưởng{0}Thành tích\r\nLan{0}LĐTT{0
 )
 def test_other_formats_say_the_same(content):
     (row,) = parse_list(content).rows
-    assert (*row.values.values(), row.faults) == ("Lan", "advanced_worker", "98%", [])
+    assert (*row.values.values(), row.errors) == ("Lan", "advanced_worker", "98%", [])
 
 
 def test_a_workbook_of_excel_97_is_read_with_its_fonts_merged_cells_and_formats():

@@ -30,7 +30,7 @@ def read_columns(kind, headings, *rows):
     lines = [f"{number}|{cells}" for number, cells in enumerate(rows, start=1)]
     content = save_workbook(build_book("\n".join([f"STT|{headings}", *lines])))
     (table,) = parse_spreadsheet(BytesIO(content), spreadsheet_format).tables
-    return "|".join(table.columns.get(column, "-") for column in range(2, headings.count("|") + 3))
+    return "|".join(table.fields_by_column.get(column, "-") for column in range(2, headings.count("|") + 3))
 
 
 @pytest.mark.parametrize(

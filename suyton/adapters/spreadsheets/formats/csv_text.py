@@ -29,44 +29,44 @@ _LOST_LETTER = re.compile(
 _NEEDS_UNICODE = re.compile("[Ạ-ỹ]")
 
 
-def read_delimited_text(data: bytes, book: WorkbookBuilder) -> None:
+def read_delimited_text(data: bytes, builder: WorkbookBuilder) -> None:
     """Read the file as one untitled worksheet. Raises FileUnusable if it is not intact text."""
     text = decode_text_file(data)
     if not text or _CONTROL_CHARACTER.search(text) or text.startswith("%PDF"):
         raise FileUnusable("no_workbook")
     _check_accents_not_lost(text)
 
-    if hint := re.match(r'(?i)"?sep=([^"\r\n])"?[^\r\n]*\r?\n?', text):  # Excel's first line
-        separator = hint[1]
-        text = text[hint.end() :]
+    if separator_hint := re.match(r'(?i)"?sep=([^"\r\n])"?[^\r\n]*\r?\n?', text):  # Excel's first line
+        separator = separator_hint[1]
+        text = text[separator_hint.end() :]
     else:
         separator = _guess_separator(text[:_SAMPLE_LENGTH])
     if separator == "\t":
         # A lone ditto mark (") is escaped, or the CSV reader would take it for an opening quote.
         text = _DITTO.sub('""""', text)
 
-    book.start_sheet("")
+    builder.start_sheet("")
     text = f"{text.rstrip()}\n{_END}"  # an unclosed quote swallows this marker
     csv.field_size_limit(max(len(text), csv.field_size_limit()))  # the builder limits a cell
     rows = csv.reader(StringIO(text.removesuffix(_END), newline=""), delimiter=separator)
-    book.check_size_in_advance(sum(map(bool, map(str.strip, row))) for row in rows)
+    builder.check_size_in_advance(sum(map(bool, map(str.strip, row))) for row in rows)
 
-    for number, row in enumerate(csv.reader(StringIO(text, newline=""), delimiter=separator), 1):
+    for row_number, row in enumerate(csv.reader(StringIO(text, newline=""), delimiter=separator), 1):
         if not any(row) or row == [_END]:
             continue
         if row[-1].endswith(_END):
-            raise FileUnusable("quote_unclosed", cell=format_cell_reference("", len(row), number))
+            raise FileUnusable("quote_unclosed", cell=format_cell_reference("", len(row), row_number))
         filled_columns = compress(count(1), row)
         for column in filled_columns:
-            book.add_cell(number, column, DisplayedValue(row[column - 1]))
+            builder.add_cell(row_number, column, DisplayedValue(row[column - 1]))
 
 
 def _check_accents_not_lost(text: str) -> None:
     """Raise FileUnusable if the text was saved in a code page that lacks Vietnamese letters."""
     sample = text[:_SAMPLE_LENGTH]
-    lost = [] if _NEEDS_UNICODE.search(sample) else list(_LOST_LETTER.finditer(sample))
-    if len(lost) > 1:
-        start = lost[0].start()
+    lost_letter_matches = [] if _NEEDS_UNICODE.search(sample) else list(_LOST_LETTER.finditer(sample))
+    if len(lost_letter_matches) > 1:
+        start = lost_letter_matches[0].start()
         example = re.split(r"[\t;,\r\n]", sample[start : start + 30])[0]
         raise FileUnusable("accents_lost", given=unicodedata.normalize("NFC", example))
 

@@ -27,25 +27,25 @@ def read_worksheets_of_any_format(data: bytes, limits: ReadLimits = LIMITS) -> t
 
 def read_with_formatting(data: bytes, limits: ReadLimits = LIMITS) -> tuple[WorksheetPage, ...]:
     """Read a file with its format's own reader, which may raise anything if it is corrupt."""
-    book = WorkbookBuilder(limits)
+    builder = WorkbookBuilder(limits)
     if data.startswith(_OLE):
         from suyton.adapters.spreadsheets.formats.xls import read_xls  # slow to import
 
-        read_xls(data, book)
+        read_xls(data, builder)
     elif not data.startswith(_ZIP):
-        read_delimited_text(data, book)
+        read_delimited_text(data, builder)
     elif "content.xml" in (archive := Archive(data, limits.unpacked_bytes)):
-        read_ods(archive, book)
+        read_ods(archive, builder)
     elif "word/" in archive.find_main_part():
-        read_docx(archive, book)
+        read_docx(archive, builder)
     else:
-        read_xlsx(archive, book)
-    return book.build()
+        read_xlsx(archive, builder)
+    return builder.build()
 
 
 def _read_values_only(data: bytes, limits: ReadLimits) -> tuple[WorksheetPage, ...]:
     from suyton.adapters.spreadsheets.formats.fallback import read_with_calamine  # slow to import
 
-    book = WorkbookBuilder(limits, lacks_formatting=True)
-    read_with_calamine(data, book)
-    return book.build()
+    builder = WorkbookBuilder(limits, lacks_formatting=True)
+    read_with_calamine(data, builder)
+    return builder.build()

@@ -7,7 +7,7 @@ from collections import deque
 from collections.abc import Iterator
 from xml.etree.ElementTree import Element
 
-from suyton.adapters.spreadsheets.cells import DisplayedValue, FileUnusable, Merged
+from suyton.adapters.spreadsheets.cells import DisplayedValue, FileUnusable, MergedRange
 from suyton.adapters.spreadsheets.formats.zipped_xml import Archive
 from suyton.adapters.spreadsheets.legacy_encodings import decode_legacy_font
 from suyton.adapters.spreadsheets.row_kinds import is_title
@@ -20,7 +20,7 @@ _NOT_SHOWN = frozenset({"del", "moveFrom", "Fallback"})
 """Tracked deletions, and the second copy of a text box."""
 
 
-def read_docx(archive: Archive, book: WorkbookBuilder) -> None:
+def read_docx(archive: Archive, builder: WorkbookBuilder) -> None:
     """Read each table, as if tracked changes were accepted. Raises FileUnusable if there is none."""
     document = archive.parse_xml_part(archive.find_main_part())
     for element in document.iter():  # Strict OOXML has the same names in another namespace
@@ -32,10 +32,10 @@ def read_docx(archive: Archive, book: WorkbookBuilder) -> None:
     for block in _iter_outermost_elements(document, "p", "tbl"):
         if block.tag == "tbl":
             table_count += 1
-            book.start_sheet(f"#{table_count}")
+            builder.start_sheet(f"#{table_count}")
             for number, line in enumerate(caption, start=1):
-                book.add_cell(number, 1, line)
-            _read_table(block, book, first_row=len(caption) + 1)
+                builder.add_cell(number, 1, line)
+            _read_table(block, builder, first_row=len(caption) + 1)
             caption.clear()
             is_below_table = True
         elif not (line := DisplayedValue(_read_paragraph(block))).is_blank:
@@ -43,15 +43,15 @@ def read_docx(archive: Archive, book: WorkbookBuilder) -> None:
             caption.append(line)
             is_below_table = is_below_table and not is_title(line.text)
             if is_below_table:
-                book.add_comment(line.text)
+                builder.add_comment(line.text)
 
     if not table_count:
         raise FileUnusable("no_table")
 
 
-def _read_table(table: Element, book: WorkbookBuilder, first_row: int) -> None:
+def _read_table(table: Element, builder: WorkbookBuilder, first_row: int) -> None:
     """Add a Word table's cells, merged ranges and hidden rows to the current worksheet."""
-    areas: list[Merged] = []
+    areas: list[MergedRange] = []
     last_area_by_column: dict[int, int] = {}  # the values are indexes into `areas`
     for row_number, row in enumerate(_iter_outermost_elements(table, "tr"), start=first_row):
         column = 1 + int(_get_xml_attribute(row.find("trPr/gridBefore"), "0"))
@@ -68,16 +68,16 @@ def _read_table(table: Element, book: WorkbookBuilder, first_row: int) -> None:
             else:
                 text = "\n".join(map(_read_paragraph, _iter_outermost_elements(cell, "p")))
                 is_struck = _is_all_text_styled(cell, "strike", "dstrike")
-                book.add_cell(row_number, column, DisplayedValue(text), is_struck=is_struck)
+                builder.add_cell(row_number, column, DisplayedValue(text), is_struck=is_struck)
                 last_area_by_column[column] = len(areas)
                 areas.append((row_number, column, row_number, column + width - 1))
             column += width
         if _is_all_text_styled(row, "vanish"):
-            book.hide_row(row_number)
+            builder.hide_row(row_number)
 
     for area in areas:
         if area[:2] != area[2:]:  # more than one cell
-            book.add_merged_range(area)
+            builder.add_merged_range(area)
 
 
 def _iter_outermost_elements(parent: Element, *tags: str) -> Iterator[Element]:

@@ -23,14 +23,14 @@ _INHERITED_LEVELS = 10
 """How many parent styles are followed, since a damaged file may have a cycle."""
 
 
-def read_ods(archive: Archive, book: WorkbookBuilder) -> None:
+def read_ods(archive: Archive, builder: WorkbookBuilder) -> None:
     """Read each worksheet. Raises FileUnusable if the file is encrypted."""
     if archive.parse_xml_part("META-INF/manifest.xml").find(".//{*}encryption-data") is not None:
         raise FileUnusable("encrypted")
     cell_counts = archive.count_cells_per_row("content.xml", b"</table:table-row>", b"</text:p></table:table-cell>")
-    book.check_size_in_advance(cell_counts)
+    builder.check_size_in_advance(cell_counts)
 
-    reader = _ContentReader(book)
+    reader = _ContentReader(builder)
     for style in archive.parse_xml_part("styles.xml").iter(f"{_STYLE}style"):
         reader.add_style(style)
 
@@ -48,8 +48,8 @@ def read_ods(archive: Archive, book: WorkbookBuilder) -> None:
 
 
 class _ContentReader:
-    def __init__(self, book: WorkbookBuilder) -> None:
-        self._book = book
+    def __init__(self, builder: WorkbookBuilder) -> None:
+        self._book = builder
         self._styles: dict[str, dict[str, str]] = {}
         self._column_styles: list[str] = []
         self._next_row = 1
@@ -65,12 +65,12 @@ class _ContentReader:
         self._next_row = 1
 
     def add_columns(self, columns: Element) -> None:
-        count = _get_repeat_count(columns, f"{_TABLE}number-columns-repeated")
+        repeat_count = _get_repeat_count(columns, f"{_TABLE}number-columns-repeated")
         style = columns.get(f"{_TABLE}default-cell-style-name", "")
         if columns.get(f"{_TABLE}visibility", "visible") != "visible":
-            first = len(self._column_styles) + 1
-            self._book.hide_columns(range(first, first + count))
-        self._column_styles += [style] * min(count, _LAST_COLUMN - len(self._column_styles))
+            first_column = len(self._column_styles) + 1
+            self._book.hide_columns(range(first_column, first_column + repeat_count))
+        self._column_styles += [style] * min(repeat_count, _LAST_COLUMN - len(self._column_styles))
 
     def read_row(self, row: Element) -> None:
         first_row = self._next_row
@@ -79,23 +79,25 @@ class _ContentReader:
         if not cells:
             return  # the million empty rows below a table are stored as one repeated row
 
-        for number in range(first_row, self._next_row):
+        for row_number in range(first_row, self._next_row):
             for columns, cell, value, is_struck in cells:
                 row_span = _get_repeat_count(cell, f"{_TABLE}number-rows-spanned")
                 column_span = _get_repeat_count(cell, f"{_TABLE}number-columns-spanned")
                 for column in columns:
-                    self._book.add_cell(number, column, value, is_struck=is_struck)
+                    self._book.add_cell(row_number, column, value, is_struck=is_struck)
                     if row_span * column_span > 1:
-                        self._book.add_merged_range((number, column, number + row_span - 1, column + column_span - 1))
+                        self._book.add_merged_range(
+                            (row_number, column, row_number + row_span - 1, column + column_span - 1)
+                        )
             if row.get(f"{_TABLE}visibility", "visible") != "visible":
-                self._book.hide_row(number)
+                self._book.hide_row(row_number)
 
     def _list_filled_cells(self, row: Element) -> Iterator[tuple[range, Element, DisplayedValue, bool]]:
         """Yield a cell's columns, its element, what it shows, and whether it is struck through."""
         columns = range(1, 1)
         for cell in row:
-            count = _get_repeat_count(cell, f"{_TABLE}number-columns-repeated")
-            columns = range(columns.stop, columns.stop + count)
+            repeat_count = _get_repeat_count(cell, f"{_TABLE}number-columns-repeated")
+            columns = range(columns.stop, columns.stop + repeat_count)
             if cell.tag != f"{_TABLE}table-cell" or (value := _read_cell(cell)).is_blank:
                 continue
 
@@ -114,8 +116,8 @@ class _ContentReader:
             for span in cell.iter(f"{_TEXT}span")
             if self._is_strikethrough_style(span.get(f"{_TEXT}style-name"))
         )
-        is_all = bool(struck_text) and struck_text.strip() == "".join(cell.itertext()).strip()
-        return is_all or self._is_strikethrough_style(style)
+        is_all_struck = bool(struck_text) and struck_text.strip() == "".join(cell.itertext()).strip()
+        return is_all_struck or self._is_strikethrough_style(style)
 
     def _is_strikethrough_style(self, style: str | None) -> bool:
         return self._get_inherited_style_property(style, f"{_STYLE}text-line-through-style") not in ("", "none")
@@ -138,16 +140,16 @@ def _read_cell(cell: Element) -> DisplayedValue:
     """Return what a cell displays, or a fault if its formula failed or has no stored result."""
     has_content = len(cell) > 0
     text = _read_paragraphs(cell) if has_content else ""
-    kind = cell.get(f"{_OFFICE}value-type")
+    value_type = cell.get(f"{_OFFICE}value-type")
     formula = cell.get(f"{_TABLE}formula")
     if formula and text.startswith(("#", "Err:")):
-        return DisplayedValue(text, fault="error")
-    if formula and not kind and not has_content:
-        return DisplayedValue(formula, fault="formula")
+        return DisplayedValue(text, error_code="error")
+    if formula and not value_type and not has_content:
+        return DisplayedValue(formula, error_code="formula")
 
     has_leading_zero = text.isdecimal() and text.startswith("0")
     with suppress(ValueError):  # the stored value is missing or damaged, so the text counts
-        match kind:
+        match value_type:
             case "float" | "currency" if not has_leading_zero:
                 return format_as_displayed(float(cell.get(f"{_OFFICE}value", "")))
             case "date" if not _MONTH_OR_YEAR.fullmatch(text):
@@ -157,7 +159,7 @@ def _read_cell(cell: Element) -> DisplayedValue:
             case "percentage":
                 return format_as_displayed(float(cell.get(f"{_OFFICE}value", "")), "0%")
             case "string" | "boolean" if not text:
-                return DisplayedValue(cell.get(f"{_OFFICE}{kind}-value", ""))
+                return DisplayedValue(cell.get(f"{_OFFICE}{value_type}-value", ""))
     return DisplayedValue(text)
 
 
@@ -166,8 +168,8 @@ def _read_paragraphs(cell: Element) -> str:
     text = ""
     for index, paragraph in enumerate(cell.findall(f"{_TEXT}p")):
         text += "\n" if index else ""
-        for piece, count in _iter_text_pieces_with_repeats(paragraph):
-            text += piece * min(count, max(1, MAX_CELL_LENGTH + 1 - len(text)))
+        for piece, repeat_count in _iter_text_pieces_with_repeats(paragraph):
+            text += piece * min(repeat_count, max(1, MAX_CELL_LENGTH + 1 - len(text)))
     return text
 
 

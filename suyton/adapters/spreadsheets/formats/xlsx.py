@@ -58,7 +58,7 @@ class _Text:
 _DEFAULT_STYLE = _Style()
 
 
-def read_xlsx(archive: Archive, book: WorkbookBuilder) -> None:
+def read_xlsx(archive: Archive, builder: WorkbookBuilder) -> None:
     """Read each worksheet, with the stored results of its formulas."""
     main_part = archive.find_main_part()
     workbook = archive.parse_xml_part(main_part)
@@ -69,11 +69,11 @@ def read_xlsx(archive: Archive, book: WorkbookBuilder) -> None:
         raise ValueError("no worksheets")
 
     cell_counts = (archive.count_cells_per_row(part, b"</row>", b"</v>", b"</is>") for part in worksheet_paths.values())
-    book.check_size_in_advance(chain.from_iterable(cell_counts))
+    builder.check_size_in_advance(chain.from_iterable(cell_counts))
 
     reader = _SheetReader(
         archive=archive,
-        book=book,
+        book=builder,
         shared_texts=list(_list_shared_texts(archive, paths_by_kind.get("sharedStrings", "xl/sharedStrings.xml"))),
         styles=_read_styles(archive.parse_xml_part(paths_by_kind.get("styles", "xl/styles.xml"))),
         counts_from_1904=any(element.get("date1904") in _TRUE for element in workbook),
@@ -82,7 +82,7 @@ def read_xlsx(archive: Archive, book: WorkbookBuilder) -> None:
         relationship_id = next((value for name, value in sheet.items() if name.endswith("}id")), "")
         if relationship_id in worksheet_paths:  # otherwise a chart or a macro
             is_hidden = sheet.get("state", "visible") != "visible"
-            book.start_sheet(sheet.get("name", ""), is_hidden=is_hidden)
+            builder.start_sheet(sheet.get("name", ""), is_hidden=is_hidden)
             reader.read_sheet(worksheet_paths[relationship_id])
 
 
@@ -135,10 +135,10 @@ def _read_rich_text(text_element: Element, namespace: str) -> _Text:
     text = text_element.findtext(f"{namespace}t", "")
     strike_states = set()
     for run in text_element.findall(f"{namespace}r"):
-        words = run.findtext(f"{namespace}t", "")
+        run_text = run.findtext(f"{namespace}t", "")
         font = run.find(f"{namespace}rPr")
-        text += words
-        if words.strip():
+        text += run_text
+        if run_text.strip():
             strike_states.add(None if font is None else _has_strike(font))
 
     is_struck = None  # None lets the cell's own style decide.
@@ -209,7 +209,7 @@ class _SheetReader:
             row_number, _ = _parse_cell_reference(comment.get("ref", "").partition(":")[0])
             self.book.add_comment(text, row_number)
 
-    def _read_row(self, row: Element, number: int) -> None:
+    def _read_row(self, row: Element, row_number: int) -> None:
         namespace = row.tag.removesuffix("row")
         reference = ""
         offset = 0
@@ -224,25 +224,25 @@ class _SheetReader:
             if has_content:
                 column = offset + (_parse_cell_reference(reference)[1] if reference else 0)
                 value, is_struck = self._read_cell(cell, namespace)
-                self.book.add_cell(number, column, value, is_struck=is_struck)
+                self.book.add_cell(row_number, column, value, is_struck=is_struck)
         if _is_hidden(row, "ht"):
-            self.book.hide_row(number)
+            self.book.hide_row(row_number)
 
     def _read_cell(self, cell: Element, namespace: str) -> tuple[DisplayedValue, bool]:
         """Return what a cell shows, and whether it is struck through."""
         style = self.styles.get(cell.get("s", "0"), _DEFAULT_STYLE)
-        kind = cell.get("t", "n")
+        cell_type = cell.get("t", "n")
         value = cell.findtext(f"{namespace}v")
         if (inline_text := cell.find(f"{namespace}is")) is not None:
             text = _read_rich_text(inline_text, namespace)
-        elif kind == "s" and value:
+        elif cell_type == "s" and value:
             text = self.shared_texts[int(value)]
-        elif kind in ("str", "inlineStr") and value is not None:  # a formula's result may be ""
+        elif cell_type in ("str", "inlineStr") and value is not None:  # a formula's result may be ""
             text = _Text(_decode_escapes(value))
         elif value:
-            return self._format_non_text_value(kind, value, style.number_format), style.is_struck
+            return self._format_non_text_value(cell_type, value, style.number_format), style.is_struck
         elif (formula := cell.findtext(f"{namespace}f")) is not None:
-            return DisplayedValue(f"={formula}", fault="formula"), style.is_struck
+            return DisplayedValue(f"={formula}", error_code="formula"), style.is_struck
         else:
             text = _Text("")
 
@@ -251,7 +251,7 @@ class _SheetReader:
 
     def _format_non_text_value(self, cell_type: str, value: str, number_format: str) -> DisplayedValue:
         if cell_type == "e":
-            return DisplayedValue(value, fault="error")
+            return DisplayedValue(value, error_code="error")
         if cell_type == "b":
             return format_as_displayed(value in _TRUE)
         try:
