@@ -183,7 +183,7 @@ class SpreadsheetFormat:
     is_long: bool = False
     """Whether the limits for long spreadsheets apply, and the preview shows the rows in pages."""
     build_splitter: Callable[[Table], RowSplitter] | None = None
-    """Without it, a row has an entry for each value of the field whose clues have `split`."""
+    """Without it, a row has an entry for each value of the field whose column patterns have `split`."""
     guess_more_columns: ColumnGuesser | None = None
     title_columns: Sequence[Column] = ()
     """The fields that only titles and group rows give. `refine` must remove them."""

@@ -29,7 +29,7 @@ class TitleReader:
                 answers_by_text[text] = answer
 
     def correct_column_patterns(self, column: Column) -> ColumnPatterns:
-        """Return the column's clues, with the user's corrections in their reading of titles."""
+        """Return the column's patterns, with the user's corrections in their reading of titles."""
         answers = self._answers.get(column.id)
         if not answers:
             return column.column_patterns

@@ -6,7 +6,7 @@ advanced worker; Bằng khen: certificate of merit; Tổ: team.
 
 import pytest
 
-from api.features.list_import import preview_building
+from api.features.list_import import preview_questions, preview_rows
 from tests.pages.features.history_import.importing import build_pasted_table
 from tests.pages.page_reading import open_page, read_page
 from tests.pages.signing_in import sign_in
@@ -23,7 +23,7 @@ LIST_WITH_LATE_GUESSES = build_pasted_table(
 
 @pytest.fixture(autouse=True)
 def short_pages(monkeypatch):
-    monkeypatch.setattr(preview_building, "ROWS_PER_PAGE", 2)
+    monkeypatch.setattr(preview_rows, "ROWS_PER_PAGE", 2)
 
 
 async def open_preview(client):
@@ -43,7 +43,7 @@ async def test_each_guess_of_a_later_page_stands_once_above_the_button(importer)
 
 
 async def test_remarks_without_room_are_counted_and_push_out_no_guess(importer, monkeypatch):
-    monkeypatch.setattr(preview_building, "OPTIONS_PER_REMARK", preview_building.MAX_OPTIONS_SHOWN // 6)
+    monkeypatch.setattr(preview_questions, "OPTIONS_PER_REMARK", preview_questions.MAX_OPTIONS_SHOWN // 6)
     preview = await importer.standing_body.post_act_ok("/history-imports/preview", {"pasted": LIST_WITH_LATE_GUESSES})
     fields = [question["field"] for question in preview["questions"]]
     assert {"year", "award"} <= set(fields)
