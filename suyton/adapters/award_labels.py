@@ -11,7 +11,7 @@ from suyton.wording import LANGUAGES, Language, Wording
 _Names = dict[str, tuple[str, str]]
 """Vietnamese and English names by wording key."""
 
-_refreshing = Lock()
+_REFRESH_LOCK = Lock()
 
 
 def collect_award_labels(rulebooks: Iterable[Rulebook]) -> dict[Language, dict[str, str]]:
@@ -21,7 +21,7 @@ def collect_award_labels(rulebooks: Iterable[Rulebook]) -> dict[Language, dict[s
 
 def refresh_award_labels(wording: Wording, database: Database, rulebooks: Rulebooks) -> None:
     """Load the provinces' own award names into the translations. If two provinces disagree, keep the built-in name."""
-    with _refreshing:  # or else an older reading could replace a newer one
+    with _REFRESH_LOCK:  # or else an older reading could replace a newer one
         built_in_names = _collect_names(rulebooks.packs())
         provincial_names: _Names = {}
         for province in database.case_queries.list_provinces():
@@ -39,9 +39,9 @@ def add_former_award_labels(wording: Wording, database: Database, rulebooks: Rul
     archive = database.rulebooks
     loaded_editions = {(rulebook.pack_id, rulebook.pack_sha256) for rulebook in rulebooks.packs()}
     former_editions = sorted(archive.list_rulebooks_in_use() - loaded_editions)
-    former_rulebooks = (archive.find_rulebook(*edition) for edition in former_editions)
+    former_rulebooks = (archive.find_rulebook(edition_id, rules_hash) for edition_id, rules_hash in former_editions)
     names = _collect_names(filter(None, former_rulebooks))
-    with _refreshing:
+    with _REFRESH_LOCK:
         missing_names = {key: names[key] for key in names if not wording.has_message("vi", key)}
         wording.update_terms(_split_by_language(missing_names))
 
@@ -73,7 +73,7 @@ def _list_award_names(award: AwardRule) -> Iterator[tuple[str, tuple[str, str]]]
 
 
 def _split_by_language(names: _Names) -> dict[Language, dict[str, str]]:
-    terms_by_language = {}
+    labels_by_language = {}
     for position, language in enumerate(LANGUAGES):
-        terms_by_language[language] = {key: translations[position] for key, translations in names.items()}
-    return terms_by_language
+        labels_by_language[language] = {key: translations[position] for key, translations in names.items()}
+    return labels_by_language

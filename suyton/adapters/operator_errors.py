@@ -70,8 +70,8 @@ def describe_operator_error(error: BaseException, language: Language) -> str | N
             return Wording.load().format_message(language, f"error.{cause.code}", **cause.facts)
         if message_key := _classify_error(cause):
             first_line = str(cause).partition("\n")[0]
-            fault = " ".join(first_line.split()).rstrip(".") or type(cause).__name__
-            return CannotStart(cause=message_key, fault=fault).format_message(language)
+            error_text = " ".join(first_line.split()).rstrip(".") or type(cause).__name__
+            return CannotStart(cause=message_key, fault=error_text).format_message(language)
     return None
 
 

@@ -31,6 +31,7 @@ class DeliveryResult:
     """The outcome of a request: an HTTP status, or an error code if there was no response."""
 
     status: str
+    """An HTTP status such as "200", or `plain` (not HTTPS), `slow`, `inside` (a private host), `unreachable` or `unproved`."""
     headers: Mapping[str, str] = field(default_factory=dict)
 
     @property
@@ -51,10 +52,10 @@ class DeliveryResult:
 
 
 class PublicSender:
-    """Sends POST requests to public HTTPS URLs only, unless `inside` allows internal hosts and plain HTTP."""
+    """Sends POST requests to public HTTPS URLs only, unless internal hosts and plain HTTP are allowed."""
 
-    def __init__(self, *, inside: bool = False) -> None:
-        self._allows_private_network = inside
+    def __init__(self, *, allows_private_network: bool = False) -> None:
+        self._allows_private_network = allows_private_network
 
     async def post_request(self, url: str, headers: Mapping[str, str], body: bytes) -> DeliveryResult:
         """POST the body and return the outcome. Network errors are returned, not raised."""

@@ -18,14 +18,15 @@ MAX_WAITING = 10
 
 class SandboxedProcess:
     def __init__(self, *, seconds: int = TIMEOUT_SECONDS, cpu_seconds: int = 0, memory_mb: int = 0) -> None:
-        self._seconds = seconds
+        """Set the limits. A ``cpu_seconds`` of 0 means ``seconds``, and a ``memory_mb`` of 0 means `MEMORY_MB`."""
+        self._timeout_seconds = seconds
         self._cpu_seconds = cpu_seconds or seconds
         self._memory_mb = memory_mb or MEMORY_MB
-        self._slots = threading.BoundedSemaphore(MAX_CONCURRENT)
+        self._run_slots = threading.BoundedSemaphore(MAX_CONCURRENT)
         self._queue_slots = threading.BoundedSemaphore(MAX_CONCURRENT + MAX_WAITING)
 
-    def run_module(self, module: str, *arguments: str, given: bytes = b"") -> bytes:
-        """Run ``module`` with ``given`` as its stdin, and return its stdout.
+    def run_module(self, module: str, *arguments: str, stdin: bytes = b"") -> bytes:
+        """Run ``module`` with ``stdin`` as its stdin, and return its stdout.
 
         The module must call :func:`apply_resource_limits` first.
 
@@ -35,12 +36,12 @@ class SandboxedProcess:
         if not self._queue_slots.acquire(blocking=False):
             raise CheckerBusy()
         try:
-            return self._run_in_free_slot(module, *arguments, stdin=given)
+            return self._run_in_free_slot(module, *arguments, stdin=stdin)
         finally:
             self._queue_slots.release()
 
     def _run_in_free_slot(self, module: str, *arguments: str, stdin: bytes) -> bytes:
-        if not self._slots.acquire(timeout=self._seconds):
+        if not self._run_slots.acquire(timeout=self._timeout_seconds):
             raise CheckerBusy()
 
         limits = str(self._cpu_seconds), str(self._memory_mb)
@@ -50,24 +51,24 @@ class SandboxedProcess:
                 input=stdin,
                 capture_output=True,
                 check=True,
-                timeout=self._seconds,
+                timeout=self._timeout_seconds,
                 cwd=Path(__file__).parents[2],
                 env={"PATH": os.environ.get("PATH", "")},
             ).stdout
         except subprocess.SubprocessError as error:
             raise FileTooComplex() from error
         finally:
-            self._slots.release()
+            self._run_slots.release()
 
 
 def apply_resource_limits() -> list[str]:
     """Apply the resource limits from the command line, and return the other arguments."""
     import resource  # lazy: Windows lacks it, and the commands that verify a file run there too
 
-    seconds, memory_mb, *arguments = sys.argv[1:]
+    cpu_seconds, memory_mb, *arguments = sys.argv[1:]
     memory_bytes = int(memory_mb) * 1024 * 1024
     if sys.platform != "darwin":  # macOS refuses this limit
         resource.setrlimit(resource.RLIMIT_AS, (memory_bytes, memory_bytes))
-    resource.setrlimit(resource.RLIMIT_CPU, (int(seconds), int(seconds)))
+    resource.setrlimit(resource.RLIMIT_CPU, (int(cpu_seconds), int(cpu_seconds)))
     resource.setrlimit(resource.RLIMIT_FSIZE, (0, 0))
     return arguments

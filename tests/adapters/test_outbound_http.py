@@ -65,5 +65,5 @@ async def test_a_response_counts_whatever_characters_are_in_its_head():
 
     async with await asyncio.start_server(answer, "127.0.0.1", 0) as server:
         port = server.sockets[0].getsockname()[1]
-        outcome = await PublicSender(inside=True).post_request(f"http://127.0.0.1:{port}/", {}, b"")
+        outcome = await PublicSender(allows_private_network=True).post_request(f"http://127.0.0.1:{port}/", {}, b"")
     assert (outcome.status, outcome.headers["server"]) == ("204", "café")

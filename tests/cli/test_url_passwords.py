@@ -18,7 +18,7 @@ from api.features.single_sign_on.service import OpenIdProvider
 from suyton.__main__ import run
 from suyton.adapters.documents.from_settings import build_document_store
 from suyton.adapters.documents.signing.from_settings import build_signing_adapters
-from suyton.adapters.features.email.sender import SmtpServer
+from suyton.adapters.features.email.smtp import SmtpServer
 from suyton.adapters.features.portal.http_client import PortalSession
 from suyton.adapters.monitoring.logs import configure_logging
 from suyton.adapters.monitoring.traces import Traces

@@ -52,8 +52,8 @@ def show_exceptions(ctx: SignedIn, cursor: str = "") -> Response:
     page = exceptions.load_page(kind, cursor)
 
     date_range = None
-    if filters.days:
-        starts_at, ends_before = filters.days
+    if filters.time_range:
+        starts_at, ends_before = filters.time_range
         date_range = starts_at.date(), ends_before.date() - timedelta(days=1)
 
     return ctx.render_page(
@@ -89,7 +89,7 @@ def _parse_filter(ctx: PageContext) -> ExceptionFilter:
         visible_to=ctx.visibility,
         unit_id=unit_id,
         period=period,
-        days=time_range,
+        time_range=time_range,
     )
 
 

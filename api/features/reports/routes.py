@@ -10,7 +10,8 @@ from api.routes.query_params import AsOf, CallerProvince, CallerVisibility, Year
 from api.web.container import AppContainer, CaseQueriesDep, RulebooksDep
 from api.web.route_docs import describe
 from api.web.routing import JsonRoute
-from suyton.adapters.features.reports.store import Figures, Timeliness
+from suyton.adapters.features.reports.store import Figures
+from suyton.adapters.features.reports.timeliness import Timeliness
 from suyton.adapters.persistence.queries.nomination_filters import NominationFilter
 from suyton.domain.calendar import end_of_day, to_local_date
 from suyton.domain.features.exemplars.model import ExemplarCounts

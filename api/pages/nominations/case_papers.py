@@ -138,7 +138,7 @@ def _preview_uploaded_paper(ctx: PageContext, paper: DocumentReference) -> Paper
     try:
         if paper.media_type in PREVIEWABLE_MEDIA_TYPES:
             url = f"/papers/{paper.sha256}"
-            page_texts = ctx.container.previews.words(paper.sha256)
+            page_texts = ctx.container.previews.extract_page_texts(paper.sha256)
             return PaperPreview(previews.PdfPreview(url, page_texts, paper.sha256))
         if paper.media_type == MEDIA_TYPES["txt"]:
             with ctx.container.store.open(paper.sha256) as content:

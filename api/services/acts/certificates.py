@@ -92,7 +92,7 @@ class CertificateActs:
                 name if len(certificates_and_crls) == 1 else f"{certificate_or_crl.issuer} - {name}",
             )
             valid_to = certificate_or_crl.valid_to.isoformat() if certificate_or_crl.valid_to else ""
-            parts.append(AuthorityPart(file, certificate_or_crl.place, certificate_or_crl.issuer, valid_to))
+            parts.append(AuthorityPart(file, certificate_or_crl.path, certificate_or_crl.issuer, valid_to))
         return EnterAuthority(actor, whole_file, tuple(parts), dict(self._iter_old_and_new_crl_paths(crl_signers)))
 
     def _iter_old_and_new_crl_paths(self, crl_signers: Sequence[x509.Certificate]) -> Iterator[tuple[str, str]]:
@@ -101,7 +101,7 @@ class CertificateActs:
                 # An unreadable file, or one with several lists that a release stored whole, keeps its place.
                 with suppress(AuthorityUnreadable, ValueError), self.store.open(file.sha256) as content:
                     (crl_file,) = split_authority_file(content.read(), file.name, crl_signers)
-                    yield stored_path, crl_file.place
+                    yield stored_path, crl_file.path
 
     def unbind_certificate(self, fingerprint: str, key: str, request: Unbind) -> Receipt:
         actor, act_id, now = get_actor_key_and_time(request.actor, key)

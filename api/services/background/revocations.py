@@ -34,7 +34,7 @@ class RevocationRefresher(PeriodicTask):
         await run_in_threadpool(self._remember_revocations)
         if province_ids := await run_in_threadpool(self._database.revocations.list_fetching_provinces):
             certificate_files = await run_in_threadpool(self._load_unexpired_certificates, province_ids)
-            await self._fetcher.refresh_revocation_data(certificate_files, everything=is_everything_due)
+            await self._fetcher.refresh_revocation_data(certificate_files, even_if_not_due=is_everything_due)
 
     def _remember_revocations(self) -> None:
         """Store the known revocations, even if fetching is off: the operator may overwrite a CRL file at any time."""

@@ -23,15 +23,15 @@ _COUNT_ADAPTER = TypeAdapter(PublishedCount)
 class CountFileFault(ValueError):
     """The text is not a valid published count. Carries the location and the problem."""
 
-    def __init__(self, place: str, problem: str) -> None:
-        self.place = place
+    def __init__(self, json_path: str, problem: str) -> None:
+        self.json_path = json_path
         self.problem = problem
-        super().__init__(f"{place}: {problem}")
+        super().__init__(f"{json_path}: {problem}")
 
 
-def serialize_published_count(published: PublishedCount) -> str:
-    document = _COUNT_ADAPTER.dump_python(published, mode="json", exclude_defaults=True)
-    document["format"] = published.format
+def serialize_published_count(count: PublishedCount) -> str:
+    document = _COUNT_ADAPTER.dump_python(count, mode="json", exclude_defaults=True)
+    document["format"] = count.format
     return to_canonical_json(document)
 
 

@@ -33,9 +33,9 @@ class FolderKeys:
     def unseal(self, ballot_id: str, sealed: Sequence[bytes]) -> list[bytes]:
         key = self._load_key_pair(ballot_id)
         decrypted_papers: list[bytes] = []
-        for paper in sealed:
+        for encrypted_paper in sealed:
             with suppress(ValueError):
-                decrypted_papers.append(decrypt_ballot_paper(key, paper))
+                decrypted_papers.append(decrypt_ballot_paper(key, encrypted_paper))
         if len(decrypted_papers) < len(sealed):
             raise PaperUnreadable(ballot=ballot_id, papers=len(sealed) - len(decrypted_papers))
         return decrypted_papers
@@ -43,14 +43,14 @@ class FolderKeys:
     def destroy(self, ballot_id: str) -> None:
         key_path = self.get_key_path(ballot_id)
         try:
-            handle = os.open(key_path, os.O_WRONLY)
+            descriptor = os.open(key_path, os.O_WRONLY)
         except FileNotFoundError:
             return
 
-        with os.fdopen(handle, "wb") as key_file:
-            key_file.write(bytes(os.fstat(handle).st_size))
+        with os.fdopen(descriptor, "wb") as key_file:
+            key_file.write(bytes(os.fstat(descriptor).st_size))
             key_file.flush()
-            os.fsync(handle)
+            os.fsync(descriptor)
         key_path.unlink(missing_ok=True)
         self._fsync_folder()
 
@@ -65,13 +65,13 @@ class FolderKeys:
 
     def _write_key_once(self, file: Path, key: KeyPair) -> None:
         """Write the key atomically and durably, by hard link: a rename could replace another worker's key."""
-        temporary = file.with_name(f".{secrets.token_hex(8)}.new")
+        temporary_path = file.with_name(f".{secrets.token_hex(8)}.new")
         try:
-            secret_file.create_private_file(temporary, key.secret.hex())
+            secret_file.create_private_file(temporary_path, key.secret.hex())
             with suppress(FileExistsError):
-                os.link(temporary, file)
+                os.link(temporary_path, file)
         finally:
-            temporary.unlink(missing_ok=True)
+            temporary_path.unlink(missing_ok=True)
             self._fsync_folder()
 
     def _fsync_folder(self) -> None:

@@ -19,18 +19,18 @@ _PAPER_ADAPTER = TypeAdapter(PublishedBallotPaper)
 
 def compute_padded_size(ballot: Ballot) -> int:
     """Return the padded size of the longest possible ballot paper; it uses public data, so reveals no vote."""
-    longest = _find_text_with_longest_encoding(Choice)
-    paper = PublishedBallotPaper(
-        {candidate.nomination_id: Choice(longest) for candidate in ballot.slate},
+    longest_choice = _find_text_with_longest_encoding(Choice)
+    ballot_paper = PublishedBallotPaper(
+        {candidate.nomination_id: Choice(longest_choice) for candidate in ballot.slate},
         "" if ballot.secret else _find_text_with_longest_encoding(voter.id for voter in ballot.roll),
         "" if ballot.secret else _find_text_with_longest_encoding(voter.name for voter in ballot.roll),
     )
-    return len(_serialize_ballot_paper(paper)) + len(_PADDING_MARK)
+    return len(_serialize_ballot_paper(ballot_paper)) + len(_PADDING_MARK)
 
 
-def serialize_padded_ballot_paper(paper: PublishedBallotPaper, size: int) -> bytes:
+def serialize_padded_ballot_paper(ballot_paper: PublishedBallotPaper, size: int) -> bytes:
     """Serialize a ballot paper, padded to ``size`` bytes; raise ValueError if longer, which would make it traceable."""
-    text = _serialize_ballot_paper(paper) + _PADDING_MARK
+    text = _serialize_ballot_paper(ballot_paper) + _PADDING_MARK
     if len(text) > size:
         message = f"a paper of {len(text)} bytes does not fit into {size}"
         raise ValueError(message)
@@ -39,8 +39,8 @@ def serialize_padded_ballot_paper(paper: PublishedBallotPaper, size: int) -> byt
 
 def parse_padded_ballot_paper(content: bytes) -> PublishedBallotPaper:
     """Remove the padding and parse a paper. Raises ValueError if it is invalid."""
-    text, mark, rest = content.rpartition(_PADDING_MARK)
-    if not mark or rest.strip(b"\x00"):
+    text, mark, trailing_bytes = content.rpartition(_PADDING_MARK)
+    if not mark or trailing_bytes.strip(b"\x00"):
         raise ValueError("a sealed paper has no padding")
     with suppress(ValidationError):
         return _PAPER_ADAPTER.validate_json(text)
@@ -48,9 +48,9 @@ def parse_padded_ballot_paper(content: bytes) -> PublishedBallotPaper:
     raise ValueError("a sealed paper holds no choices")
 
 
-def _serialize_ballot_paper(paper: PublishedBallotPaper) -> bytes:
-    return to_canonical_json(_PAPER_ADAPTER.dump_python(paper, mode="json")).encode()
+def _serialize_ballot_paper(ballot_paper: PublishedBallotPaper) -> bytes:
+    return to_canonical_json(_PAPER_ADAPTER.dump_python(ballot_paper, mode="json")).encode()
 
 
 def _find_text_with_longest_encoding(texts: Iterable[str]) -> str:
-    return max(texts, key=lambda word: len(to_canonical_json(word).encode()), default="")
+    return max(texts, key=lambda text: len(to_canonical_json(text).encode()), default="")

@@ -27,34 +27,40 @@ class DecisionRenderer:
     """Renders a decision's PDF with Typst, and later fills its number and date into form fields."""
 
     def __init__(
-        self, renderer: TypstRenderer, fields: "NumberFields", offices: Callable[[str], IssuingOffice], public_url: str
+        self,
+        renderer: TypstRenderer,
+        number_fields: "NumberFields",
+        get_issuing_office: Callable[[str], IssuingOffice],
+        public_url: str,
     ) -> None:
         """Take a lookup of offices by province id, and the base URL for verification links."""
         self._renderer = renderer
-        self._fields = fields
-        self._offices = offices
+        self._number_fields = number_fields
+        self._get_issuing_office = get_issuing_office
         self._public_url = public_url
 
     def prepare(self, decision: Decision, rulebook: Rulebook, refers_on: date | None, at: datetime) -> bytes:
         kind, content = build_decision_content(
             decision,
-            self._offices(decision.province_id),
+            self._get_issuing_office(decision.province_id),
             rulebook,
             to_local_date(at),
             lookup_url=build_verification_url(self._public_url, decision.code),
             refers_on=refers_on,
         )
-        return self._fields.add_empty_fields(self._renderer.render(kind, content, at))
+        return self._number_fields.add_empty_fields(self._renderer.render(kind, content, at))
 
-    def render_signing_test_page(self, bound: BoundCertificate) -> bytes:
-        content = {"title": "Trang thử ký số", "name": bound.certificate.subject}
-        rendered_pdf = self._renderer.render(DocumentKind.SIGNING_TEST, content, bound.bound_at)
-        return self._fields.add_empty_fields(rendered_pdf)
+    def render_signing_test_page(self, binding: BoundCertificate) -> bytes:
+        content = {"title": "Trang thử ký số", "name": binding.certificate.subject}
+        rendered_pdf = self._renderer.render(DocumentKind.SIGNING_TEST, content, binding.bound_at)
+        return self._number_fields.add_empty_fields(rendered_pdf)
 
     def fill(self, decision: Decision, signed: bytes, proof: str = "") -> bytes:
-        place = self._offices(decision.province_id).place
+        """Fill the number, date and log proof into the signed PDF, leaving gaps for handwriting where one is unknown."""
+        place_of_issue = self._get_issuing_office(decision.province_id).place
         dated_on = decision.dated_on
-        date_line = f"{place}, {format_official_date(dated_on) if dated_on else HANDWRITING_GAP.join(('ngày', 'tháng', 'năm', ''))}"
-        return self._fields.fill_number_and_date(
+        date_text = format_official_date(dated_on) if dated_on else HANDWRITING_GAP.join(("ngày", "tháng", "năm", ""))
+        date_line = f"{place_of_issue}, {date_text}"
+        return self._number_fields.fill_number_and_date(
             signed, decision.number or f"{HANDWRITING_GAP}/{decision.symbol}", date_line, proof
         )

@@ -57,37 +57,41 @@ class IssuingOffices:
         self, templates_dir: Path | None, find_settings: ProvinceSettingsLookup = find_no_province_settings
     ) -> None:
         self._templates_dir = templates_dir
-        self._heading = find_settings
-        self._read = cache(read_office_file)
+        self._find_settings = find_settings
+        self._read_office_file = cache(read_office_file)
 
     def __call__(self, province_id: str) -> IssuingOffice:
         """Return the province's office with the province's own settings applied."""
-        province, settings = self._heading(province_id)
+        province, settings = self._find_settings(province_id)
         office = self._load_default_office(province_id, province)
         return replace(office.apply_province_overrides(settings.office), shifts=settings.shifts) if settings else office
 
     def get_default_office(self, province_id: str) -> IssuingOffice:
         """Return the province's office, ignoring the province's own settings."""
-        return self._load_default_office(province_id, self._heading(province_id)[0])
+        province, _ = self._find_settings(province_id)
+        return self._load_default_office(province_id, province)
 
     def _load_default_office(self, province_id: str, province: Province | None) -> IssuingOffice:
         try:
             if province is None or self.has_office_file(province_id):
-                return self._read(province_id, self._templates_dir)
-            return build_default_issuing_office(province, self._read(DEFAULT_PROVINCE_ID, self._templates_dir))
+                return self._read_office_file(province_id, self._templates_dir)
+            return build_default_issuing_office(
+                province, self._read_office_file(DEFAULT_PROVINCE_ID, self._templates_dir)
+            )
         except DataFileFault as error:
             problem = f"{error.key}: {error.problem}"
             raise TemplateFailed(template=error.file, line=0, problem=problem) from error
 
     def get_document_settings(self, province_id: str) -> OwnPapers:
-        return self._heading(province_id)[1] or OwnPapers()
+        _, settings = self._find_settings(province_id)
+        return settings or OwnPapers()
 
     def has_office_file(self, province_id: str) -> bool:
         return _get_office_file_path(province_id, self._templates_dir).exists()
 
 
 def render_sample_papers(
-    office: IssuingOffice, renderer: TypstRenderer, rulebook: Rulebook, at: datetime, terms: LabelLookup
+    office: IssuingOffice, renderer: TypstRenderer, rulebook: Rulebook, at: datetime, get_label: LabelLookup
 ) -> dict[DocumentKind, bytes]:
     """Render sample papers to validate an office's details before they take effect.
 
@@ -96,7 +100,7 @@ def render_sample_papers(
     day = to_local_date(at)
     office.check_symbols_and_legal_bases(day)
     return {
-        kind: renderer.render(kind, build_sample_content(kind, office, rulebook, day, terms), at).pdf
+        kind: renderer.render(kind, build_sample_content(kind, office, rulebook, day, get_label), at).pdf
         for kind in KINDS_WITH_SAMPLES[:3]
     }
 
@@ -104,7 +108,7 @@ def render_sample_papers(
 def read_office_file(province_id: str, templates_dir: Path | None = None) -> IssuingOffice:
     """Parse a province's office file. Raises DataFileFault at the first error."""
     root = Section.from_toml_file(_get_office_file_path(province_id, templates_dir))
-    decisions = root.get_table("decisions")
+    decisions_table = root.get_table("decisions")
     office = IssuingOffice(
         province_id=root.get_text("province_id"),
         province=root.get_text("province"),
@@ -112,21 +116,21 @@ def read_office_file(province_id: str, templates_dir: Path | None = None) -> Iss
         committee=_parse_issuing_body(root.get_table("committee")),
         standing_body=_parse_issuing_body(root.get_table("standing")),
         council=_parse_issuing_body(root.get_table("council")),
-        authority=decisions.get_text("authority"),
-        chairman=decisions.get_text("chairman"),
-        vice_chairman=decisions.get_text("vice_chairman"),
-        legal_bases=tuple(_parse_legal_basis(section) for section in decisions.get_tables("basis")),
-        carried_out_by=decisions.get_texts("carried_out_by"),
-        copies_to=decisions.get_texts("copies_to"),
-        listed_up_to=decisions.get_positive_int("listed_up_to"),
-        flags=decisions.get_optional_texts("flags"),
+        authority=decisions_table.get_text("authority"),
+        chairman=decisions_table.get_text("chairman"),
+        vice_chairman=decisions_table.get_text("vice_chairman"),
+        legal_bases=tuple(_parse_legal_basis(section) for section in decisions_table.get_tables("basis")),
+        carried_out_by=decisions_table.get_texts("carried_out_by"),
+        copies_to=decisions_table.get_texts("copies_to"),
+        listed_up_to=decisions_table.get_positive_int("listed_up_to"),
+        flags=decisions_table.get_optional_texts("flags"),
         overprint=_parse_print_positions(root.get_table("overprint")),
         stock=_parse_preprinted_sheet_layout(root.get_table("stock")) if root.has_key("stock") else CertificateStock(),
     )
 
     if office.province_id != province_id:
         root.raise_invalid_key("province_id", f"is {office.province_id!r}", province_id)
-    decisions.check_all_keys_read()
+    decisions_table.check_all_keys_read()
     root.check_all_keys_read()
     return office
 

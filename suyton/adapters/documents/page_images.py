@@ -51,7 +51,9 @@ class PageText:
 @lru_cache(PREVIEW_CACHE_SIZE)
 def extract_page_texts(pdf: bytes) -> tuple[PageText, ...]:
     with _open_pdf(pdf) as document:
-        return tuple(_extract_page_text(_flatten_and_crop(document, at), at + 1) for at in range(len(document)))
+        return tuple(
+            _extract_page_text(_flatten_and_crop(document, index), index + 1) for index in range(len(document))
+        )
 
 
 @lru_cache(PREVIEW_CACHE_SIZE)
@@ -128,17 +130,17 @@ def _open_pdf(pdf: bytes) -> Iterator[Any]:
             document.close()
 
 
-def _flatten(document: Any, number: int) -> Any:
+def _flatten(document: Any, page_index: int) -> Any:
     """Return the page with its fields flattened, so that it shows number, date and signatures."""
     if document.formenv:
-        with closing(document[number]) as page:
+        with closing(document[page_index]) as page:
             page.flatten()
-    return document[number]
+    return document[page_index]
 
 
-def _flatten_and_crop(document: Any, number: int) -> Any:
+def _flatten_and_crop(document: Any, page_index: int) -> Any:
     """Return the page of a generated PDF, flattened and with its margins cropped, which enlarges the text."""
-    with closing(_flatten(document, number)) as page:
+    with closing(_flatten(document, page_index)) as page:
         object_bounds = [page_object.get_bounds() for page_object in page.get_objects(max_depth=1)]
         lefts, bottoms, rights, tops = zip(*(object_bounds or [page.get_mediabox()]), strict=True)
         page_left, page_bottom, page_right, page_top = page.get_mediabox()
@@ -148,7 +150,7 @@ def _flatten_and_crop(document: Any, number: int) -> Any:
             min(page_right, max(rights) + CROP_MARGIN_POINTS),
             min(page_top, max(tops) + CROP_MARGIN_POINTS),
         )
-    return document[number]
+    return document[page_index]
 
 
 def _extract_page_text(page: Any, number: int) -> PageText:

@@ -18,8 +18,8 @@ class Box:
 
     def overlaps(self, other: "Box") -> bool:
         """Return whether the two boxes share more than an edge."""
-        across = self.left < other.right and other.left < self.right
-        return across and self.bottom < other.top and other.bottom < self.top
+        overlaps_horizontally = self.left < other.right and other.left < self.right
+        return overlaps_horizontally and self.bottom < other.top and other.bottom < self.top
 
     def add_margin(self, points: float) -> "Box":
         return Box(self.left - points, self.bottom - points, self.right + points, self.top + points)

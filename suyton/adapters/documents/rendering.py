@@ -40,12 +40,12 @@ class RenderedPdf:
     """A rendered PDF and the positions of its form fields, by name."""
 
     pdf: bytes
-    places: Mapping[str, FieldPosition] = field(default_factory=dict)
+    field_positions: Mapping[str, FieldPosition] = field(default_factory=dict)
 
 
-BLANK = "blank.typ"
-SIGNS = "signs.typ"
-BLANKS_AFTER_EACH = 4
+BLANK_TEMPLATE = "blank.typ"
+GLYPH_CHECK_TEMPLATE = "signs.typ"
+BLANK_PAGES_PER_RENDER = 4
 """Blank pages compiled after each paper, to evict Typst's cache sooner.
 
 Typst caches results for ten compilations, which is 250 MB for ten lists of 400 names. A blank page
@@ -83,13 +83,13 @@ class TypstRenderer:
         return load_fonts(self._folder.font_dirs, system_fonts=self._has_system_fonts)
 
     @cached_property
-    def _blank(self) -> typst.Compiler:
-        no_faces = typst.Fonts(include_system_fonts=False, include_embedded_fonts=False)
-        return typst.Compiler(self._folder.root / BLANK, root=self._folder.root, font_paths=no_faces)
+    def _blank_page_compiler(self) -> typst.Compiler:
+        no_fonts = typst.Fonts(include_system_fonts=False, include_embedded_fonts=False)
+        return typst.Compiler(self._folder.root / BLANK_TEMPLATE, root=self._folder.root, font_paths=no_fonts)
 
     @cached_property
     def _glyph_checker(self) -> typst.Compiler:
-        return typst.Compiler(self._folder.root / SIGNS, root=self._folder.root, font_paths=self._fonts)
+        return typst.Compiler(self._folder.root / GLYPH_CHECK_TEMPLATE, root=self._folder.root, font_paths=self._fonts)
 
     def has_custom_template(self, kind: DocumentKind) -> bool:
         return self._folder.has_custom_template(kind)
@@ -108,14 +108,14 @@ class TypstRenderer:
         if _COVERED_BY_ALL_FONTS.fullmatch(text):
             return
 
-        content_json = _serialize_content_with_qr_code({"title": SIGNS, "text": text})
+        content_json = _serialize_content_with_qr_code({"title": GLYPH_CHECK_TEMPLATE, "text": text})
         with self._lock:
             try:
                 self._glyph_checker.compile(
                     format="pdf", sys_inputs={"content": content_json}, pdf_standards=PDF_STANDARDS
                 )
             except typst.TypstError as error:
-                raise _convert_typst_error(SIGNS, error) from error
+                raise _convert_typst_error(GLYPH_CHECK_TEMPLATE, error) from error
 
     def check_name_printable(self, name: str) -> None:
         """Check that a name prints on one line. Raises NameHasLineBreak, CharacterUnprintable."""
@@ -133,7 +133,7 @@ class TypstRenderer:
                     pdf_standards=PDF_STANDARDS,
                     timestamp=at.astimezone(HANOI).replace(microsecond=0),
                 )
-                places = json.loads(compiler.query("<place>", field="value"))
+                field_positions = json.loads(compiler.query("<place>", field="value"))
             except typst.TypstError as error:
                 raise _convert_typst_error(f"{kind.value}.typ", error) from error
             finally:
@@ -141,11 +141,13 @@ class TypstRenderer:
 
         assert isinstance(pdf, bytes)  # noqa: S101 (no output was named, and a PDF is one file)
         # Later revisions must start after a newline (ISO 19005-2, 6.1.9).
-        return RenderedPdf(pdf + b"\n", {place.pop("name"): FieldPosition(**place) for place in places})
+        return RenderedPdf(
+            pdf + b"\n", {position.pop("name"): FieldPosition(**position) for position in field_positions}
+        )
 
     def _evict_typst_cache(self) -> None:
-        for _ in range(BLANKS_AFTER_EACH):
-            self._blank.compile(format="svg")
+        for _ in range(BLANK_PAGES_PER_RENDER):
+            self._blank_page_compiler.compile(format="svg")
 
     def _get_compiler(self, kind: DocumentKind) -> typst.Compiler:
         if kind not in self._compilers:
@@ -160,8 +162,8 @@ def _serialize_content_with_qr_code(content: Content) -> str:
     verification = content.get("verification")
     if isinstance(verification, dict):
         url = str(verification.get("qr_url", verification["address"]))
-        picture = segno.make(url, error="m", micro=False).svg_inline(border=0)
-        content = {**content, "verification": {**verification, "picture": picture}}
+        qr_code_svg = segno.make(url, error="m", micro=False).svg_inline(border=0)
+        content = {**content, "verification": {**verification, "picture": qr_code_svg}}
     return json.dumps(clean_for_printing(content), ensure_ascii=False)
 
 

@@ -38,9 +38,9 @@ class S3Store:
 
     def __init__(self, url: str, limit_mb: int, *, endpoint: str = "", region: str = "") -> None:
         """Connect to ``s3://bucket/prefix``, at ``endpoint`` if not on AWS; boto3 finds the credentials itself."""
-        parts = urlsplit(url)
-        self._bucket = parts.netloc
-        self._prefix = parts.path.strip("/")
+        url_parts = urlsplit(url)
+        self._bucket = url_parts.netloc
+        self._prefix = url_parts.path.strip("/")
         self._limit_mb = limit_mb
         self._client = boto3.client(
             "s3", endpoint_url=endpoint or None, region_name=region or None, config=CLIENT_CONFIG

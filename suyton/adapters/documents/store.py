@@ -97,18 +97,19 @@ class FolderStore:
         """Update the file's modification time, which records when it was last needed."""
         os.utime(self._get_document_path(sha256))
 
-    def copy_documents_to(self, other: "FolderStore") -> tuple[str, ...]:
-        """Copy the documents that ``other`` lacks or has damaged. Return the hashes of those damaged here."""
+    def copy_documents_to(self, target_store: "FolderStore") -> tuple[str, ...]:
+        """Copy the documents that ``target_store`` lacks or has damaged. Return the hashes of those damaged here."""
         damaged_hashes = []
         for path in sorted(self._directory.glob("??/*")):
-            if other.has_intact(path.name):
-                other.touch_document(path.name)
+            sha256 = path.name
+            if target_store.has_intact(sha256):
+                target_store.touch_document(sha256)
                 continue
             try:
-                with self.open(path.name) as content:
-                    other.put(content, "", path.name, "")
+                with self.open(sha256) as content:
+                    target_store.put(content, media_type="", name=sha256, kind="")
             except DocumentDamaged:
-                damaged_hashes.append(path.name)
+                damaged_hashes.append(sha256)
             except DocumentMissing:
                 continue  # destroyed meanwhile, or not a document
         return tuple(damaged_hashes)

@@ -34,21 +34,21 @@ class PlainFormatter(logging.Formatter):
     """Formats records like ``2026-11-23T18:00:00.123Z INFO logger event key=value``."""
 
     def format(self, record: logging.LogRecord) -> str:
-        data = (f"{name}={_quote_if_needed(str(value))}" for name, value in extract_log_data(record).items())
+        log_data = (f"{name}={_quote_if_needed(str(value))}" for name, value in extract_log_data(record).items())
         return " ".join(
-            (_format_log_time(record), record.levelname, record.name, _format_one_line_message(record), *data)
+            (_format_log_time(record), record.levelname, record.name, _format_one_line_message(record), *log_data)
         )
 
 
 class JsonFormatter(logging.Formatter):
     def format(self, record: logging.LogRecord) -> str:
-        line = {
+        fields = {
             "time": _format_log_time(record),
             "level": record.levelname,
             "logger": record.name,
             "event": _format_one_line_message(record),
         }
-        return json.dumps(line | extract_log_data(record), ensure_ascii=False, default=str)
+        return json.dumps(fields | extract_log_data(record), ensure_ascii=False, default=str)
 
 
 FORMATS = {"text": PlainFormatter, "json": JsonFormatter}
@@ -68,18 +68,18 @@ def extract_log_data(record: logging.LogRecord) -> dict[str, object]:
     """Return a record's structured data: request, case, `extra` fields and exception."""
     # The Temporal SDK attaches the full workflow or activity info; a few fields are enough.
     temporal_info = {**getattr(record, "temporal_workflow", {}), **getattr(record, "temporal_activity", {})}
-    data = {label: temporal_info[name] for name, label in _TEMPORAL_LOG_FIELDS.items() if name in temporal_info}
-    data |= {
+    log_data = {label: temporal_info[name] for name, label in _TEMPORAL_LOG_FIELDS.items() if name in temporal_info}
+    log_data |= {
         name: value
         for name, value in record.__dict__.items()
         if name not in _STANDARD_RECORD_FIELDS and not name.lstrip("_").startswith("temporal")
     }
 
-    if request := request_id.get():
-        data["request"] = request
-    if record.exc_info and record.exc_info[1]:
-        data.update(_describe_exception(record.exc_info[1], with_call_path=record.levelno >= logging.ERROR))
-    return data
+    if current_request_id := request_id.get():
+        log_data["request"] = current_request_id
+    if error := record.exc_info and record.exc_info[1]:
+        log_data.update(_describe_exception(error, with_call_path=record.levelno >= logging.ERROR))
+    return log_data
 
 
 _TEMPORAL_LOG_FIELDS = {"workflow_id": "case", "activity_type": "activity", "attempt": "attempt"}
@@ -117,7 +117,7 @@ class RepeatedWarningFilter(logging.Filter):
 
     def __init__(self) -> None:
         super().__init__()
-        self._last_logged: dict[tuple[str, ...], tuple[float, int]] = {}
+        self._log_time_and_count_by_key: dict[tuple[str, ...], tuple[float, int]] = {}
 
     def filter(self, record: logging.LogRecord) -> bool:
         if record.levelno < logging.WARNING or logging.root.isEnabledFor(logging.DEBUG):
@@ -129,14 +129,14 @@ class RepeatedWarningFilter(logging.Filter):
         # Ignore digits: “retried 7 times” repeats “retried 6 times”.
         key = (record.name, re.sub(r"\d+", "", record.getMessage()), *location)
 
-        logged_at, suppressed_count = self._last_logged.get(key, (float("-inf"), 0))
+        logged_at, suppressed_count = self._log_time_and_count_by_key.get(key, (float("-inf"), 0))
         if now - logged_at < REPEAT_WARNING_AFTER_SECONDS:
-            self._last_logged[key] = logged_at, suppressed_count + 1
+            self._log_time_and_count_by_key[key] = logged_at, suppressed_count + 1
             return False
 
-        if len(self._last_logged) >= MAX_TRACKED_WARNINGS:
-            self._last_logged.clear()
-        self._last_logged[key] = now, 0
+        if len(self._log_time_and_count_by_key) >= MAX_TRACKED_WARNINGS:
+            self._log_time_and_count_by_key.clear()
+        self._log_time_and_count_by_key[key] = now, 0
         if suppressed_count:
             record.also = suppressed_count
         return True

@@ -7,25 +7,25 @@ from suyton.adapters.persistence.maintenance.lost_acts import Loss, LostAct, Unc
 from suyton.wording import Language, Wording
 
 
-def format_loss(language: Language, loss: Loss, keyless_ballots: Collection[str]) -> Iterator[str]:
+def format_loss(language: Language, loss: Loss, keyless_ballot_ids: Collection[str]) -> Iterator[str]:
     """Yield the lines of the report on lost acts and votes."""
     translate = partial(_format, language)
-    acts = loss.acts_on_cases
+    lost_acts = loss.acts_on_cases
 
     yield ""
-    if acts:
-        yield translate("summary", count=len(acts), cases=len({act.chain for act in acts}))
+    if lost_acts:
+        yield translate("summary", count=len(lost_acts), cases=len({act.chain for act in lost_acts}))
     else:
         yield translate("only_votes")
     yield from _format_lost_acts(language, loss)
 
-    for act in acts:
+    for act in lost_acts:
         if act.recipients:
             yield _format_act(language, "recipients", act, recipients=act.recipients)
         if act.number:
             yield translate("number_taken" if act.is_number_taken else "number", number=act.number)
 
-    yield from format_open_ballots(language, (ballot for ballot in loss.ballots if ballot.id not in keyless_ballots))
+    yield from format_open_ballots(language, (ballot for ballot in loss.ballots if ballot.id not in keyless_ballot_ids))
     yield translate("unlisted", since=loss.complete_until)
     if loss.is_accepted:
         yield translate("accepted")
@@ -47,8 +47,8 @@ def _format_lost_acts(language: Language, loss: Loss) -> Iterator[str]:
         yield _format_act(language, "automatic_act", act)
 
 
-def _format_act(language: Language, key: str, act: LostAct, **facts: str) -> str:
-    return _format(language, key, at=act.at, tag=act.tag, title=act.title, chain=act.chain, **facts)
+def _format_act(language: Language, message_key: str, act: LostAct, **params: str) -> str:
+    return _format(language, message_key, at=act.at, tag=act.tag, title=act.title, chain=act.chain, **params)
 
 
 def format_open_ballots(language: Language, ballots: Iterable[UncountedBallot]) -> Iterator[str]:
@@ -57,5 +57,5 @@ def format_open_ballots(language: Language, ballots: Iterable[UncountedBallot]) 
             yield _format(language, "ballot", ballot=ballot.id, voters=voters)
 
 
-def _format(language: Language, key: str, **facts: object) -> str:
-    return Wording.load().format_message(language, f"console.loss.{key}", **facts)
+def _format(language: Language, message_key: str, **params: object) -> str:
+    return Wording.load().format_message(language, f"console.loss.{message_key}", **params)

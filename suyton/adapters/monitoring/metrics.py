@@ -61,15 +61,15 @@ class DatabaseMetrics:
 
     def __init__(self, database: Database) -> None:
         self._database = database
-        self._counted: list[Metric] = []
-        self._counted_at = float("-inf")
+        self._cached_metrics: list[Metric] = []
+        self._cached_at = float("-inf")
 
     def collect(self) -> Iterable[Metric]:
         """Return the metrics, cached for `METRICS_CACHE_SECONDS`."""
-        if time.monotonic() - self._counted_at > METRICS_CACHE_SECONDS:
-            self._counted = [*self._collect_connection_metrics(), *self._collect_case_and_backlog_gauges()]
-            self._counted_at = time.monotonic()
-        return self._counted
+        if time.monotonic() - self._cached_at > METRICS_CACHE_SECONDS:
+            self._cached_metrics = [*self._collect_connection_metrics(), *self._collect_case_and_backlog_gauges()]
+            self._cached_at = time.monotonic()
+        return self._cached_metrics
 
     def _collect_connection_metrics(self) -> Iterator[Metric]:
         prefix = "Database connections that this process "
@@ -85,13 +85,13 @@ class DatabaseMetrics:
             return
 
         yield _build_gauge("register_up", up_description, {(): 1})
-        yield _build_gauge("cases", "Open cases.", metrics.cases, "noun", "stage")
-        yield _build_gauge("overdue_cases", "Cases past their deadline.", metrics.overdue, "noun")
-        yield _build_gauge("waiting_tasks", "Open tasks of users.", metrics.tasks, "role")
+        yield _build_gauge("cases", "Open cases.", metrics.open_case_counts, "noun", "stage")
+        yield _build_gauge("overdue_cases", "Cases past their deadline.", metrics.overdue_case_counts, "noun")
+        yield _build_gauge("waiting_tasks", "Open tasks of users.", metrics.task_counts, "role")
         unsignalled_description = "Encrypted ballot papers not yet reported to Temporal."
         yield _build_gauge("untold_papers", unsignalled_description, {(): metrics.unsignalled_votes})
         undelivered_description = "Messages not yet delivered to other systems; e-mails rejected today."
-        yield _build_gauge("undelivered", undelivered_description, metrics.undelivered, "to")
+        yield _build_gauge("undelivered", undelivered_description, metrics.undelivered_counts, "to")
 
         backed_up_at = metrics.backed_up_at
         backup_samples: dict[tuple[str, ...], float] = {(): backed_up_at.timestamp()} if backed_up_at else {}
@@ -99,10 +99,10 @@ class DatabaseMetrics:
 
 
 def _build_gauge(
-    name: str, description: str, values: Mapping[tuple[str, ...], float], *labels: str
+    name: str, description: str, values_by_labels: Mapping[tuple[str, ...], float], *label_names: str
 ) -> GaugeMetricFamily:
-    family = GaugeMetricFamily(f"suyton_{name}", description, labels=labels)
-    for label_values, value in values.items():
+    family = GaugeMetricFamily(f"suyton_{name}", description, labels=label_names)
+    for label_values, value in values_by_labels.items():
         family.add_metric(label_values, value)
     return family
 
@@ -115,9 +115,9 @@ class TemporalMetrics:
 
     def collect(self) -> Iterable[Metric]:
         """Scrape the SDK's metrics; none while its server is down, as before the first connection."""
-        without_proxy = build_opener(ProxyHandler({}))
+        opener_without_proxy = build_opener(ProxyHandler({}))
         try:
-            with without_proxy.open(f"http://{self._address}/metrics", timeout=2) as answer:
-                return list(text_string_to_metric_families(answer.read().decode()))
+            with opener_without_proxy.open(f"http://{self._address}/metrics", timeout=2) as response:
+                return list(text_string_to_metric_families(response.read().decode()))
         except OSError:
             return []

@@ -98,7 +98,7 @@ class RedactingExporter(SpanExporter):
     """
 
     def __init__(self, next_exporter: SpanExporter) -> None:
-        self._following = next_exporter
+        self._next_exporter = next_exporter
 
     def export(self, spans: Sequence[ReadableSpan]) -> SpanExportResult:
         redacted_spans = [
@@ -106,10 +106,10 @@ class RedactingExporter(SpanExporter):
             for span in spans
             if span.parent or not {"db.system", "db.system.name"} & set(span.attributes or {})
         ]
-        return self._following.export(redacted_spans) if redacted_spans else SpanExportResult.SUCCESS
+        return self._next_exporter.export(redacted_spans) if redacted_spans else SpanExportResult.SUCCESS
 
     def shutdown(self) -> None:
-        self._following.shutdown()
+        self._next_exporter.shutdown()
 
 
 def _redact_span(span: ReadableSpan) -> ReadableSpan:

@@ -20,25 +20,27 @@ class Cipher:
     """Encrypts with the first key of the key file, and decrypts with any of them."""
 
     def __init__(self, keys: PayloadKeys) -> None:
-        self.current = keys.current[0]
-        self._ciphers = {key_id: AESGCM(key) for key_id, key in keys.keys.items()}
+        self.current_key_id, _ = keys.current
+        self._ciphers_by_key_id = {key_id: AESGCM(key) for key_id, key in keys.keys.items()}
 
     def encrypt(self, plaintext: bytes) -> bytes:
         """Encrypt with AES-GCM under the current key, whose id is the associated data."""
         nonce = os.urandom(NONCE_BYTES)
-        return nonce + self._ciphers[self.current].encrypt(nonce, plaintext, self.current.encode())
+        return nonce + self._ciphers_by_key_id[self.current_key_id].encrypt(
+            nonce, plaintext, self.current_key_id.encode()
+        )
 
-    def decrypt(self, key_id: str, encrypted: bytes) -> bytes:
+    def decrypt(self, key_id: str, nonce_and_ciphertext: bytes) -> bytes:
         """Decrypt with the named key; raise PayloadUnreadable if it is missing or the data was altered."""
-        cipher = self._ciphers.get(key_id)
+        cipher = self._ciphers_by_key_id.get(key_id)
         if cipher is None:
             raise PayloadUnreadable(
                 f"Data was encrypted with the key {key_id}, which is not in the key file; put it "
                 "back (see docs/operations.md)."
             )
 
-        nonce = encrypted[:NONCE_BYTES]
-        ciphertext = encrypted[NONCE_BYTES:]
+        nonce = nonce_and_ciphertext[:NONCE_BYTES]
+        ciphertext = nonce_and_ciphertext[NONCE_BYTES:]
         try:
             return cipher.decrypt(nonce, ciphertext, key_id.encode())
         except InvalidTag as error:
@@ -55,17 +57,17 @@ class Secrets:
         if self._cipher is None:
             return secret
         ciphertext = base64.b64encode(self._cipher.encrypt(secret.encode())).decode()
-        return f"{self._cipher.current} {ciphertext}"
+        return f"{self._cipher.current_key_id} {ciphertext}"
 
-    def decrypt(self, stored: str) -> str:
+    def decrypt(self, stored_secret: str) -> str:
         """Decrypt a stored secret, or return a plain one as it is; raises PayloadUnreadable."""
-        key_id, _, ciphertext = stored.partition(" ")
+        key_id, _, ciphertext = stored_secret.partition(" ")
         if not ciphertext:
-            return stored
+            return stored_secret
         if self._cipher is None:
             raise PayloadUnreadable("SUYTON_PAYLOAD_KEYS_FILE is not set; a secret needs its key.")
         return self._cipher.decrypt(key_id, base64.b64decode(ciphertext)).decode()
 
-    def uses_current_key(self, stored: str) -> bool:
+    def uses_current_key(self, stored_secret: str) -> bool:
         """Return whether the secret needs no re-encryption after a key rotation; True without keys."""
-        return self._cipher is None or stored.startswith(f"{self._cipher.current} ")
+        return self._cipher is None or stored_secret.startswith(f"{self._cipher.current_key_id} ")

@@ -38,7 +38,7 @@ class AesGcmCodec(PayloadCodec):
         return [self._decrypt_payload(payload) for payload in payloads]
 
     def _encrypt_payload(self, payload: Payload) -> Payload:
-        key_id = self._cipher.current.encode("ascii")
+        key_id = self._cipher.current_key_id.encode("ascii")
         ciphertext = self._cipher.encrypt(payload.SerializeToString())
         return Payload(metadata={"encoding": ENCODING, KEY_ID: key_id}, data=ciphertext)
 

@@ -27,7 +27,7 @@ class RulebookSharingConverter(PydanticJSONPlainPayloadConverter):
 
     def __init__(self) -> None:
         super().__init__()
-        self._held: WeakValueDictionary[bytes, Rulebook] = WeakValueDictionary()
+        self._rulebooks_by_hash: WeakValueDictionary[bytes, Rulebook] = WeakValueDictionary()
         self._lock = Lock()
 
     def from_payload(self, payload: Payload, type_hint: type | None = None) -> Any:
@@ -37,11 +37,11 @@ class RulebookSharingConverter(PydanticJSONPlainPayloadConverter):
             message = super().from_payload(payload, type_hint)
         if RULES_HASH_KEY not in payload.metadata or isinstance(message, dict):
             return message
-        shared_rulebook = self._held.setdefault(payload.metadata[RULES_HASH_KEY], message.rulebook)
+        shared_rulebook = self._rulebooks_by_hash.setdefault(payload.metadata[RULES_HASH_KEY], message.rulebook)
         return replace(message, rulebook=shared_rulebook)
 
 
-_JSON = RulebookSharingConverter()
+_JSON_CONVERTER = RulebookSharingConverter()
 
 
 class CachedPayloadConverter(CompositePayloadConverter):
@@ -50,7 +50,7 @@ class CachedPayloadConverter(CompositePayloadConverter):
     def __init__(self) -> None:
         super().__init__(
             *(
-                _JSON if isinstance(converter, JSONPlainPayloadConverter) else converter
+                _JSON_CONVERTER if isinstance(converter, JSONPlainPayloadConverter) else converter
                 for converter in DefaultPayloadConverter.default_encoding_payload_converters
             )
         )

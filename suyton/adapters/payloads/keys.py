@@ -79,17 +79,17 @@ def create_key_file(file: Path) -> str:
 def append_new_key_to_file(file: Path) -> str:
     """Append a new encryption key to the key file and return its id; until promoted, it only decrypts."""
     keys = PayloadKeys.read(file).keys
-    used = _read_used_key_ids(file)
+    used_ids = _read_used_key_ids(file)
     key_id, line = _generate_key_line()
-    _rewrite_key_file(file, [*_read_key_lines(file).values(), line.strip()], used or keys)
+    _rewrite_key_file(file, [*_read_key_lines(file).values(), line.strip()], used_ids or keys)
     return key_id
 
 
 def list_unpromoted_key_ids(file: Path) -> list[str]:
     """List the ids of the keys that were added but never promoted; empty if the file does not record used keys."""
     _current, *other_ids = PayloadKeys.read(file).keys
-    used = _read_used_key_ids(file)
-    return [key_id for key_id in other_ids if key_id not in used] if used else []
+    used_ids = _read_used_key_ids(file)
+    return [key_id for key_id in other_ids if key_id not in used_ids] if used_ids else []
 
 
 def promote_newest_key(file: Path) -> str:
@@ -123,8 +123,8 @@ def _read_used_key_ids(file: Path) -> list[str]:
 def _rewrite_key_file(file: Path, key_lines: Iterable[str], used_ids: Iterable[str]) -> None:
     lines = file.read_text(encoding="utf-8").splitlines()
     comments = [line for line in lines if line.startswith("#") and not line.startswith(USED_KEYS_COMMENT)]
-    used = " ".join((USED_KEYS_COMMENT, *dict.fromkeys(used_ids)))
-    secret_file.replace_file_atomically(file, "\n".join((*comments, used, *key_lines)) + "\n")
+    used_keys_line = " ".join((USED_KEYS_COMMENT, *dict.fromkeys(used_ids)))
+    secret_file.replace_file_atomically(file, "\n".join((*comments, used_keys_line, *key_lines)) + "\n")
 
 
 def _generate_key_line() -> tuple[str, str]:

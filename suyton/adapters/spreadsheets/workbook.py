@@ -65,10 +65,10 @@ def read_encoded_worksheets(content: BinaryIO, *, guess_encoding: bool = True, i
 def _read_in_sandbox(data: bytes, guess_encoding: bool) -> bytes:
     """Return the encoded result. Cached, since each correction of a preview reads the file again."""
     options = [GUESS_ENCODING] if guess_encoding else []
-    return _sandbox.run_module(_READ_PROCESS, *options, given=data)
+    return _sandbox.run_module(_READ_PROCESS, *options, stdin=data)
 
 
 @lru_cache(1)
 def _read_long_spreadsheet_in_sandbox(data: bytes, guess_encoding: bool) -> bytes:
     options = [GUESS_ENCODING] if guess_encoding else []
-    return _long_spreadsheet_sandbox.run_module(_READ_PROCESS, LONG_SPREADSHEET, *options, given=data)
+    return _long_spreadsheet_sandbox.run_module(_READ_PROCESS, LONG_SPREADSHEET, *options, stdin=data)

@@ -51,8 +51,10 @@ class WorkerStatus:
         if self.waits_for_migration:
             return "worker_schema"
         if self.key_ids is not None:
-            reads_ours = {*own_key_ids[:1], *keys_in_use} <= {*self.key_ids}
-            if not reads_ours or not {*self.key_ids[:1]} <= {*own_key_ids}:
+            # The first key of each list is the one that encrypts.
+            can_worker_read_ours = {*own_key_ids[:1], *keys_in_use} <= {*self.key_ids}
+            can_we_read_its = {*self.key_ids[:1]} <= {*own_key_ids}
+            if not can_worker_read_ours or not can_we_read_its:
                 return "worker_keys"
         return "worker_outdated" if parse_version(self.version) < parse_version(VERSION) else None
 

@@ -74,7 +74,7 @@ def verify_ballot_count_file(file: Path, receipt: str | None, language: Language
     except OSError:
         return print_error(make_printable(printer.format_message("no_file", file=file)))
     except CountFileFault as error:
-        message = printer.format_message("unreadable", file=file, place=error.place, problem=error.problem)
+        message = printer.format_message("unreadable", file=file, place=error.json_path, problem=error.problem)
         return print_error(make_printable(message))
 
     recount = verify_published_count(published_count)

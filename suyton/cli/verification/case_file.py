@@ -36,18 +36,18 @@ def verify_case(file: Path, log_keys: Sequence[str], language: Language) -> int:
         return print_error(say("case_file.unreadable", file=file))
 
     lines = [*_format_audit_entries(report, wording, language)]
-    lines += [f"✗ {say(f'case_file.fault.{error.code}', **error.facts)}" for error in report.faults]
+    lines += [f"✗ {say(f'case_file.fault.{error.code}', **error.params)}" for error in report.problems]
     if not verifiers:
         lines.append(say("case_file.own_key", key=report.key))
-    lines.append(say("case_file.fails" if report.faults else "case_file.holds"))
+    lines.append(say("case_file.fails" if report.problems else "case_file.holds"))
 
     sys.stdout.write("".join(f"{make_printable(line)}\n" for line in lines))
-    return int(bool(report.faults))
+    return int(bool(report.problems))
 
 
 def _format_audit_entries(report: CaseFileReport, wording: Wording, language: Language) -> Iterator[str]:
-    yield wording.format_message(language, "case_file.of", lines=len(report.lines), files=report.files)
-    for position, entry in report.lines:
+    yield wording.format_message(language, "case_file.of", lines=len(report.entries), files=report.file_count)
+    for position, entry in report.entries:
         fields = entry.content
         act_label = wording.get_label(language, "tag", str(fields["tag"]))
         reason = " ".join(str(fields.get("reason") or "").split())

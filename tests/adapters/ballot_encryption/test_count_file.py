@@ -89,5 +89,5 @@ BROKEN: list[tuple[str, bytes]] = [
 def test_a_broken_file_is_refused_with_its_first_error_and_location(place, content):
     with pytest.raises(CountFileFault) as refused:
         parse_count_bytes(content)
-    assert refused.value.place == place
+    assert refused.value.json_path == place
     assert "\n" not in str(refused.value)

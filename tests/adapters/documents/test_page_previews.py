@@ -40,24 +40,24 @@ def store_pdf(store: FolderStore, content: bytes) -> str:
 def test_a_scan_is_seen_page_by_page(store, form, pages):
     previews = PagePreviews(store)
     sha256 = store_pdf(store, build_scanned_sheets(form, pages))
-    assert len(previews.words(sha256)) == pages
+    assert len(previews.extract_page_texts(sha256)) == pages
     for page in range(1, pages + 1):
-        seen = Image.open(io.BytesIO(previews.picture(sha256, page)))
+        seen = Image.open(io.BytesIO(previews.render_page_png(sha256, page)))
         assert seen.format == "PNG"
         assert abs(seen.height / seen.width - SHEET[1] / SHEET[0]) < 0.01
-    assert previews.picture(sha256, pages + 1) == b""
+    assert previews.render_page_png(sha256, pages + 1) == b""
 
 
 def test_a_published_photo_is_white_where_it_was_transparent(store):
     drawing = io.BytesIO()
     Image.new("P", (40, 40)).save(drawing, "PNG", transparency=0)
-    photo = PagePreviews(store).photo(store_pdf(store, drawing.getvalue()))
+    photo = PagePreviews(store).render_photo_jpeg(store_pdf(store, drawing.getvalue()))
     assert Image.open(io.BytesIO(photo)).convert("L").getpixel((20, 20)) > 250
 
 
 def test_the_preview_of_a_pdf_without_pages_is_refused(store):
     with pytest.raises(FileTooComplex):
-        PagePreviews(store).words(store_pdf(store, b"%PDF-1.7\nnothing"))
+        PagePreviews(store).extract_page_texts(store_pdf(store, b"%PDF-1.7\nnothing"))
 
 
 def test_a_file_that_takes_all_its_time_is_not_tried_again_for_each_page(store, monkeypatch):
@@ -72,9 +72,9 @@ def test_a_file_that_takes_all_its_time_is_not_tried_again_for_each_page(store, 
     sha256 = store_pdf(store, build_scanned_sheets("PDF"))
     for page in range(1, 5):
         with pytest.raises(FileTooComplex):
-            previews.picture(sha256, page)
+            previews.render_page_png(sha256, page)
     assert tried == ["1"]
-    assert previews.picture(sha256, 10**9) == b""
+    assert previews.render_page_png(sha256, 10**9) == b""
 
 
 def test_few_wait_for_a_hard_file_and_the_rest_of_the_service_goes_on(monkeypatch):

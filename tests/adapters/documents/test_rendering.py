@@ -68,7 +68,7 @@ def test_every_face_is_in_the_file():
 
 
 def test_the_places_left_open_lie_where_the_decree_puts_them():
-    places = render_paper(DECISION).places
+    places = render_paper(DECISION).field_positions
     assert set(places) == {"Number", "Date", "Signature", "Seal"}
     signature = places["Signature"]
     seal = places["Seal"]
@@ -81,9 +81,9 @@ def test_the_places_left_open_lie_where_the_decree_puts_them():
 
 def test_an_annex_bears_the_number_and_day_of_its_decision():
     rendered = render_paper(build_paper_content(build_long_grant(recipients=45)))
-    first = rendered.places["Number"]
-    again = rendered.places["AnnexNumber"]
-    assert (first.page, again.page, rendered.places["AnnexDate"].page) == (1, 2, 2)
+    first = rendered.field_positions["Number"]
+    again = rendered.field_positions["AnnexNumber"]
+    assert (first.page, again.page, rendered.field_positions["AnnexDate"].page) == (1, 2, 2)
     filled = FIELDS.fill_number_and_date(
         FIELDS.add_empty_fields(rendered), "2051/QĐ-UBND", "Bắc Kạn, ngày 05 tháng 01 năm 2024"
     )
@@ -115,7 +115,7 @@ def test_a_provinces_template_takes_the_place_of_ours_and_may_build_on_it(tmp_pa
     rendered = TypstRenderer(tmp_path, system_fonts=False).render(DocumentKind.DECISION, DECISION, SIGNED_AT)
     assert "Độc lập - Tự do - Hạnh phúc" in read_text(rendered)  # the national motto
     assert "Mẫu của tỉnh" in read_text(rendered)  # the province's template
-    assert set(rendered.places) == {"Number", "Date"}
+    assert set(rendered.field_positions) == {"Number", "Date"}
 
 
 def test_a_provinces_layout_serves_our_templates_too(tmp_path):

@@ -42,10 +42,10 @@ def test_a_file_that_needs_too_much_memory_is_given_up(file, monkeypatch):
 def test_a_caller_is_refused_while_all_slots_are_taken(file, monkeypatch):
     busy = SandboxedExaminer(None, seconds=1)
     for _ in range(sandbox.MAX_CONCURRENT):
-        busy._confined._slots.acquire()
+        busy._sandbox._run_slots.acquire()
     with pytest.raises(CheckerBusy):
         busy.examine_signatures(file)
-    busy._confined._slots.release()
+    busy._sandbox._run_slots.release()
 
 
 def test_a_file_of_endlessly_nested_lists_is_survived(tmp_path):

@@ -74,7 +74,7 @@ async def test_a_years_closed_cases_are_packed_verified_and_handed_to_the_archiv
     assert line[titles["Tiêu đề hồ sơ"]] == title  # "Title"
     with (folder / "data" / str(line[titles["Tệp tin hồ sơ"]])).open("rb") as file:
         verification = verify_case_file(file, [LOG_KEYS.own.public_key])
-    assert {entry.content["chain"] for _, entry in verification.lines} == {case.chain}
+    assert {entry.content["chain"] for _, entry in verification.entries} == {case.chain}
 
     receipt = {"year": 2025, "receipt": "15/BB-LTLS", "received_on": "2026-03-02"}
     receipt |= {"not_taken": [decision.id]}

@@ -180,12 +180,12 @@ async def test_an_exported_case_can_be_verified_without_the_service(service_afte
         taken = await auditor.get(f"{case}/case-file")
         assert taken.status_code == 200, taken.text
         verification = verify_case_file(BytesIO(taken.content), [LOG_KEYS.own.public_key])
-        assert (verification.faults, verification.files > 0) == ((), True)
+        assert (verification.problems, verification.file_count > 0) == ((), True)
         names = ZipFile(BytesIO(taken.content)).namelist()
         assert sum(name.endswith(".rules.json") for name in names) == judged
         minutes = ["minutes/bien-ban-hoi-nghi-khoi.pdf", "minutes/bien-ban-hop-hoi-dong.pdf"]
         assert [name for name in names if name.startswith("minutes/")] == minutes * judged
         assert any(name.startswith("files/Ban-da-dong-dau-") for name in names), names
         assert read_problem(await unit.get(f"{case}/case-file")) == (403, "case_file_restricted")
-    tags = {entry.content["tag"] for _, entry in verification.lines}
+    tags = {entry.content["tag"] for _, entry in verification.entries}
     assert "clerk:decision:issued" in tags

@@ -1,4 +1,4 @@
-"""Renders Word drafts in a sandboxed subprocess (``filling``), as an office's own template is untrusted."""
+"""Renders Word drafts in a sandboxed subprocess (``render_process``), as an office's own template is untrusted."""
 
 import json
 from base64 import b64encode
@@ -17,7 +17,7 @@ class WordDraftRenderer:
 
     def __init__(self, province_dir: Path | None = None, *, seconds: int = TIMEOUT_SECONDS) -> None:
         self._province_dir = province_dir
-        self._confined = SandboxedProcess(seconds=seconds)
+        self._sandbox = SandboxedProcess(seconds=seconds)
 
     def read_default_template(self, kind: DocumentKind) -> bytes:
         """Return the operator's template, else the built-in one; raise WordTemplateUnfit if missing or unreadable."""
@@ -41,11 +41,11 @@ class WordDraftRenderer:
         """
         encoded_template = b64encode(template or self.read_default_template(kind)).decode()
         request = json.dumps({"template": encoded_template, "content": content}).encode()
-        output = self._confined.run_module("suyton.adapters.documents.drafts.render_process", given=request)
+        output = self._sandbox.run_module("suyton.adapters.documents.drafts.render_process", stdin=request)
         if output.startswith(b"PK"):  # a .docx file is a ZIP archive
             return output
 
         failure = json.loads(output)
-        if failure["line"]:
+        if failure["line"]:  # the number of the faulty paragraph, or 0 if it is unknown
             raise WordTemplateFaulty(template=f"{kind.value}.docx", **failure)
         raise WordTemplateUnfit(template=f"{kind.value}.docx", **failure)

@@ -25,9 +25,9 @@ MIN_TEXT_DISTANCE = 6.0
 
 
 def require_one_added_signature(
-    before: bytes, after: bytes, field_name: str
+    original_pdf: bytes, signed_pdf: bytes, field_name: str
 ) -> tuple[SignedFile, EmbeddedPdfSignature]:
-    """Return the parsed file and the one signature that ``after`` adds to ``before``.
+    """Return the parsed file and the one signature that ``signed_pdf`` adds to ``original_pdf``.
 
     The signing tool may add its own field, as long as it hides none of the paper's content.
 
@@ -39,16 +39,16 @@ def require_one_added_signature(
         SignatureLocks: the signature prevents filling in the number.
         CertifiedTooLate, SealFieldRequired: it would invalidate the earlier signature.
     """
-    if not after.startswith(before):
+    if not signed_pdf.startswith(original_pdf):
         raise errors.DocumentAltered(cause="other_original")
-    if len(after) == len(before):
+    if len(signed_pdf) == len(original_pdf):
         raise errors.NotSigned(field=field_name)
-    _, end_marker, trailing_bytes = after[len(before) :].rpartition(b"%%EOF")
+    _, end_marker, trailing_bytes = signed_pdf[len(original_pdf) :].rpartition(b"%%EOF")
     if end_marker and trailing_bytes.strip(b"\0\t\n\f\r "):
         raise errors.DocumentAltered(cause="bytes_after_signature")
 
-    old_file = PdfFileReader(BytesIO(before))
-    new_file = PdfFileReader(BytesIO(after))
+    old_file = PdfFileReader(BytesIO(original_pdf))
+    new_file = PdfFileReader(BytesIO(signed_pdf))
     signatures = _list_added_signatures(old_file, new_file)
     if not signatures:
         raise errors.NotSigned(field=field_name)
@@ -60,8 +60,8 @@ def require_one_added_signature(
         raise errors.DocumentAltered(cause="several_signatures", variant="several_signatures")
     if not _adds_only_signatures(old_file, new_file, signature):
         raise _explain_other_changes(old_file, new_file, signature)
-    _check_content_not_covered(before, old_file, new_file)
-    return SignedFile(after, new_file), signature
+    _check_content_not_covered(original_pdf, old_file, new_file)
+    return SignedFile(signed_pdf, new_file), signature
 
 
 def _explain_other_changes(
@@ -104,13 +104,15 @@ def _list_added_signatures(old_file: PdfFileReader, new_file: PdfFileReader) -> 
     return [signature for signature in new_file.embedded_regular_signatures if signature.field_name not in old_fields]
 
 
-def _adds_only_signatures(old: PdfFileReader, new: PdfFileReader, signature: EmbeddedPdfSignature) -> bool:
+def _adds_only_signatures(old_file: PdfFileReader, new_file: PdfFileReader, signature: EmbeddedPdfSignature) -> bool:
     """Return whether the new revisions follow the last old one and add only signatures."""
-    last = old.xrefs.total_revisions - 1
+    last_old_revision = old_file.xrefs.total_revisions - 1
     # A revision could link to an earlier one and so skip the last.
-    if new.xrefs.get_startxref_for_revision(last) != old.last_startxref:
+    if new_file.xrefs.get_startxref_for_revision(last_old_revision) != old_file.last_startxref:
         return False
-    return has_only_allowed_additions(new, last, fillable=set(), may_certify=_is_certifying_signature(signature))
+    return has_only_allowed_additions(
+        new_file, last_old_revision, fillable=set(), may_certify=_is_certifying_signature(signature)
+    )
 
 
 def _is_certifying_signature(signature: EmbeddedPdfSignature) -> bool:
@@ -152,31 +154,33 @@ def _check_earlier_signature_survives(old_file: PdfFileReader, signature: Embedd
             raise errors.SealFieldRequired()
 
 
-def _check_content_not_covered(before: bytes, old_file: PdfFileReader, new_file: PdfFileReader) -> None:
+def _check_content_not_covered(original_pdf: bytes, old_file: PdfFileReader, new_file: PdfFileReader) -> None:
     """Raise SignatureCovers if an added box, signed or not, hides or crowds the content.
 
     Content includes the fields still to be filled in. In the signing block a box may touch the
     signer's title and name, as on paper.
     """
     pages = zip(_iter_page_annotations(old_file), _iter_page_annotations(new_file), strict=True)
-    for page, (old_annotations, new_annotations) in enumerate(pages):
+    for page_index, (old_annotations, new_annotations) in enumerate(pages):
         for reference in new_annotations.keys() - old_annotations:
             box = _read_field_box(new_annotations[reference])
-            if not box.is_empty and not _is_box_clear_of_content(before, old_file, page, box, old_annotations.values()):
+            if not box.is_empty and not _is_box_clear_of_content(
+                original_pdf, old_file, page_index, box, old_annotations.values()
+            ):
                 raise errors.SignatureCovers()
 
 
 def _is_box_clear_of_content(
-    before: bytes, old_file: PdfFileReader, page: int, box: Box, annotations: Iterable[DictionaryObject]
+    original_pdf: bytes, old_file: PdfFileReader, page_index: int, box: Box, annotations: Iterable[DictionaryObject]
 ) -> bool:
     if any(box.overlaps(_read_field_box(field)) for field in annotations if field.get("/T") in FILLABLE_FIELDS):
         return False
 
-    signing_page, block = _locate_signing_block(old_file)
+    signing_page, signing_block = _locate_signing_block(old_file)
     # Text may come close to the block, so a box inside the block needs no margin.
     for margin in (0, MIN_TEXT_DISTANCE):
-        ignored_area = block.add_margin(margin) if page == signing_page else None
-        if not is_area_blank(before, page, box.add_margin(margin), ignored_area):
+        ignored_area = signing_block.add_margin(margin) if page_index == signing_page else None
+        if not is_area_blank(original_pdf, page_index, box.add_margin(margin), ignored_area):
             return False
     return True
 
@@ -197,14 +201,18 @@ def _iter_page_annotations(reader: PdfFileReader) -> Iterator[dict[Reference, Di
 
 def _locate_signing_block(reader: PdfFileReader) -> tuple[int, Box]:
     """Return the page and area of the signature and seal, with the signer's title and name."""
-    fields = [next(enumerate_sig_fields(reader, with_name=name))[2] for name in SIGNATURE_FIELD_LOCKS]
+    fields = []
+    for name in SIGNATURE_FIELD_LOCKS:
+        _, _, field_pointer = next(enumerate_sig_fields(reader, with_name=name))
+        fields.append(field_pointer)
+
     boxes = [_read_field_box(field.get_object()) for field in fields]
-    page = next(
+    page_index = next(
         number
         for number, annotations in enumerate(_iter_page_annotations(reader))
         if fields[0].reference in annotations
     )
-    return page, Box(
+    return page_index, Box(
         min(box.left for box in boxes) - TOLERANCE_POINTS,
         min(box.bottom for box in boxes) - SIGNER_LINE_HEIGHT,
         max(box.right for box in boxes) + TOLERANCE_POINTS,

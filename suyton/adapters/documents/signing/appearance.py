@@ -83,8 +83,10 @@ class AppearanceRenderer:
             raise PictureDamaged() from error
 
     def _render_appearance(self, size: Size, font_size: int, **overrides: Any) -> bytes:
+        """Render ``appearance.typ``. ``overrides`` are its inputs, such as the lines of text (``words``) or a ``picture``."""
         defaults = {"italic": False, "side": "center", "height_side": "horizon", "share": 1, "whole": False}
-        inputs = {"width": size[0], "height": size[1], "size": font_size, **defaults, **overrides}
+        width, height = size
+        inputs = {"width": width, "height": height, "size": font_size, **defaults, **overrides}
         with self._lock:
             pdf = self._compiler.compile(
                 format="pdf",

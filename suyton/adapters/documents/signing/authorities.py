@@ -42,8 +42,8 @@ class Authority:
         reported only once it has expired.
         """
         lacks_issuer = bool(self.certified_by)
-        has_current_ocsp_answer = self.ocsp_to and self.ocsp_to > at
-        if has_current_ocsp_answer and not lacks_issuer:
+        has_current_ocsp_response = self.ocsp_to and self.ocsp_to > at
+        if has_current_ocsp_response and not lacks_issuer:
             return False
 
         # The newest CRL is valid from `revocations_from` (None without a CRL) to `revocations_to` (None if unlimited).
@@ -98,12 +98,12 @@ def _is_delta_missing(base_crl: RevocationList, crls: Sequence[RevocationList], 
     return base_crl.names_delta and not any(crl.completes(base_crl, now) for crl in crls)
 
 
-def _find_certificate_problem(authority: x509.Certificate, trusted: TrustSnapshot, at: datetime) -> str:
+def _find_certificate_problem(authority: x509.Certificate, snapshot: TrustSnapshot, at: datetime) -> str:
     if authority.not_valid_after < at:
         return "expired"
     try:
         with suppress(CertificateUntrusted):  # a missing issuer or list has a field of its own
-            asyncio.run(require_unrevoked_path(authority, trusted, at, (), ()))
+            asyncio.run(require_unrevoked_path(authority, snapshot, at, other_certificates=(), crls=()))
     except CertificateRevoked:
         return "revoked"
     return ""

@@ -30,16 +30,18 @@ class AuthorityFile:
     """One authority's certificate, or one revocation list."""
 
     content: bytes
-    place: str
+    path: str
     """The relative path in a :class:`TrustFolder`."""
     issuer: str
     valid_to: datetime | None
 
 
-def split_authority_file(content: bytes, file: str, known: Sequence[x509.Certificate] = ()) -> list[AuthorityFile]:
+def split_authority_file(
+    content: bytes, file_name: str, other_authorities: Sequence[x509.Certificate] = ()
+) -> list[AuthorityFile]:
     """Return the authorities and lists in a file, without any signer's certificate; else raise AuthorityUnreadable.
 
-    ``known`` are the other authorities that may have signed a list.
+    ``other_authorities`` are the other authorities that may have signed a list.
     """
     certificates = []
     crls = []
@@ -50,26 +52,26 @@ def split_authority_file(content: bytes, file: str, known: Sequence[x509.Certifi
             except ValueError:
                 crls.append(parse_crl_cached(der))
         authorities = [certificate for certificate in certificates if certificate.ca]
-        parts = [
+        authority_files = [
             *map(_describe_authority, authorities),
-            *(_describe_crl(crl, [*authorities, *known]) for crl in crls),
+            *(_describe_crl(crl, [*authorities, *other_authorities]) for crl in crls),
         ]
     except (ValueError, TypeError, LookupError) as error:
-        raise AuthorityUnreadable(file=file) from error
+        raise AuthorityUnreadable(file=file_name) from error
 
-    if not parts or has_unfinished_pem_block(content):
-        raise AuthorityUnreadable(file=file)
+    if not authority_files or has_unfinished_pem_block(content):
+        raise AuthorityUnreadable(file=file_name)
     if any(is_dated_ahead(crl.this_update) for crl in crls):
-        raise AuthorityUnreadable(file=file, variant="dated_ahead")
+        raise AuthorityUnreadable(file=file_name, variant="dated_ahead")
 
-    is_whole_file = decode_pem_blocks(content) == [parts[0].content]
-    return [replace(parts[0], content=content)] if is_whole_file else parts
+    is_whole_file = decode_pem_blocks(content) == [authority_files[0].content]
+    return [replace(authority_files[0], content=content)] if is_whole_file else authority_files
 
 
 def _describe_authority(certificate: x509.Certificate) -> AuthorityFile:
     subfolder = ROOTS if certificate.subject == certificate.issuer else INTERMEDIATES
-    place = f"{subfolder}/{certificate.sha256.hex()[:16]}.cer"
-    return AuthorityFile(certificate.dump(), place, get_common_name(certificate.subject), certificate.not_valid_after)
+    path = f"{subfolder}/{certificate.sha256.hex()[:16]}.cer"
+    return AuthorityFile(certificate.dump(), path, get_common_name(certificate.subject), certificate.not_valid_after)
 
 
 def _describe_crl(crl: RevocationList, authorities: Sequence[x509.Certificate]) -> AuthorityFile:

@@ -30,8 +30,9 @@ def gap_holds_only_signature(pdf: bytes, signature: EmbeddedPdfSignature) -> boo
 def _has_no_algorithm_parameters(signer: cms.SignerInfo) -> bool:
     """Return whether each algorithm has absent or NULL parameters. RSA-PSS may have any."""
     return all(
-        signer[which]["parameters"].dump() in (b"", DER_NULL) or signer[which]["algorithm"].native == "rsassa_pss"
-        for which in ("digest_algorithm", "signature_algorithm")
+        signer[algorithm_field]["parameters"].dump() in (b"", DER_NULL)
+        or signer[algorithm_field]["algorithm"].native == "rsassa_pss"
+        for algorithm_field in ("digest_algorithm", "signature_algorithm")
     )
 
 
@@ -49,11 +50,11 @@ def _signer_id_matches_exactly(signature: EmbeddedPdfSignature) -> bool:
 
 
 def _is_exact_hex_of_signature(gap: bytes, contents: bytes) -> bool:
-    inside = gap[1:-1]
-    if gap[:1] != b"<" or gap[-1:] != b">" or inside not in (inside.lower(), inside.upper()):
+    hex_digits = gap[1:-1]
+    if gap[:1] != b"<" or gap[-1:] != b">" or hex_digits not in (hex_digits.lower(), hex_digits.upper()):
         return False
     # Compare as text, because ``fromhex`` would ignore whitespace.
-    return inside.lower() == contents.hex().encode() and _is_zero_padded(contents)
+    return hex_digits.lower() == contents.hex().encode() and _is_zero_padded(contents)
 
 
 def _is_zero_padded(contents: bytes) -> bool:

@@ -28,7 +28,9 @@ class CertificateBinder:
         self._revocations = revocations
         self._fetcher = RevocationFetcher(trust, revocations)
 
-    async def validate_and_bind(self, bound: BoundCertificate, content: bytes, actor: Actor, key: str) -> Receipt:
+    async def validate_and_bind(
+        self, new_binding: BoundCertificate, content: bytes, actor: Actor, idempotency_key: str
+    ) -> Receipt:
         """Bind the certificate in the file ``content``, unless it could never sign.
 
         A certificate that only lacks a trusted authority or a revocation list is bound;
@@ -36,20 +38,22 @@ class CertificateBinder:
 
         Raises CertificateExpired, CertificateRevoked, CertificateUntrusted, and the repository's errors.
         """
-        at = bound.bound_at
+        at = new_binding.bound_at
         pem_file = dump_certificates_as_pem(parse_x509_certificates(content))
-        bind_certificate_to_holder(bound, Act(key, actor, at))  # Check permission before any network request.
+        bind_certificate_to_holder(
+            new_binding, Act(idempotency_key, actor, at)
+        )  # Check permission before any network request.
 
-        bindings = await asyncio.to_thread(self._certificates.all_bound, bound.province_id)
+        bindings = await asyncio.to_thread(self._certificates.all_bound, new_binding.province_id)
         # A repeated request gets its receipt, even if the certificate was revoked since.
-        if all(binding.certificate != bound.certificate for binding in bindings):
-            if bound.province_id in await asyncio.to_thread(self._revocations.list_fetching_provinces):
-                with suppress(ValueError, OSError):  # find_problem names an unreadable folder
+        if all(binding.certificate != new_binding.certificate for binding in bindings):
+            if new_binding.province_id in await asyncio.to_thread(self._revocations.list_fetching_provinces):
+                with suppress(ValueError, OSError):  # the check below names an unreadable folder
                     await self._fetcher.refresh_revocation_data([pem_file])
             problem = await asyncio.to_thread(find_signing_certificate_problem, pem_file, self._trust)
-            check_certificate_bindable(bound, problem)
+            check_certificate_bindable(new_binding, problem)
 
-        return await asyncio.to_thread(self._certificates.bind, bound, actor, key, at, pem_file)
+        return await asyncio.to_thread(self._certificates.bind, new_binding, actor, idempotency_key, at, pem_file)
 
 
 def find_signing_certificate_problem(file: bytes, trust: TrustFolder) -> DomainError | None:

@@ -87,14 +87,14 @@ def dump_certificates_as_pem(certificates: Iterable[x509.Certificate]) -> bytes:
 
 def require_valid_certificate(
     certificate: x509.Certificate,
-    trusted: TrustSnapshot,
+    snapshot: TrustSnapshot,
     at: datetime,
-    others: Iterable[x509.Certificate] = (),
+    other_certificates: Iterable[x509.Certificate] = (),
     crls: Iterable[crl.CertificateList] = (),
 ) -> None:
     """Raise unless the certificate was valid, trusted and not revoked at ``at``.
 
-    ``others`` and ``crls`` come from the signed file. They help to validate the path, but are not
+    ``other_certificates`` and ``crls`` come from the signed file. They help to validate the path, but are not
     trusted themselves.
 
     Raises CertificateExpired, CertificateRevoked, CertificateUntrusted.
@@ -108,52 +108,52 @@ def require_valid_certificate(
             valid_to=valid_to.isoformat(),
         )
 
-    usage = certificate.key_usage_value
-    if usage is not None and not usage.native & set(SIGNING_KEY_USAGES):
+    key_usage = certificate.key_usage_value
+    if key_usage is not None and not key_usage.native & set(SIGNING_KEY_USAGES):
         raise make_untrusted_error(certificate, "key_usage", certificate.issuer)
-    asyncio.run(require_unrevoked_path(certificate, trusted, at, tuple(others), tuple(crls)))
+    asyncio.run(require_unrevoked_path(certificate, snapshot, at, tuple(other_certificates), tuple(crls)))
 
 
 async def require_unrevoked_path(
     certificate: x509.Certificate,
-    trusted: TrustSnapshot,
+    snapshot: TrustSnapshot,
     at: datetime,
-    others: Sequence[x509.Certificate],
+    other_certificates: Sequence[x509.Certificate],
     crls: Sequence[crl.CertificateList],
 ) -> None:
     """Raise unless one trusted path has no revoked certificate. The error is that of the last path."""
-    *other_paths, last_path = await build_trusted_paths(certificate, trusted, at, others)
+    *other_paths, last_path = await build_trusted_paths(certificate, snapshot, at, other_certificates)
     for path in other_paths:
         with suppress(CertificateRevoked, CertificateUntrusted):
-            return await require_unrevoked(path, trusted, at, others, crls)
-    return await require_unrevoked(last_path, trusted, at, others, crls)
+            return await require_unrevoked(path, snapshot, at, other_certificates, crls)
+    return await require_unrevoked(last_path, snapshot, at, other_certificates, crls)
 
 
 async def build_trusted_paths(
-    certificate: x509.Certificate, trusted: TrustSnapshot, at: datetime, others: Sequence[x509.Certificate]
+    certificate: x509.Certificate, snapshot: TrustSnapshot, at: datetime, other_certificates: Sequence[x509.Certificate]
 ) -> list[ValidationPath]:
     """Build the valid paths to a trusted root, ignoring revocation; raise CertificateUntrusted if none."""
-    context = trusted.build_path_context(at, others)
+    context = snapshot.build_path_context(at, other_certificates)
     try:
         paths = await context.path_builder.async_build_paths(certificate)
     except PathBuildingError:
         paths = []
 
     valid_paths = []
-    refusals = []
+    errors = []
     for path in paths:
         try:
             _require_valid_chain_links(path, at)
             await async_validate_path(context, path)
-        except CertificateUntrusted as refusal:
-            refusals.append(refusal)
+        except CertificateUntrusted as error:
+            errors.append(error)
         except ValidationError:
-            refusals.append(make_untrusted_error(certificate, "path_invalid", certificate.issuer))
+            errors.append(make_untrusted_error(certificate, "path_invalid", certificate.issuer))
         else:
             valid_paths.append(path)
 
     if not valid_paths:
-        raise refusals[0] if refusals else _explain_missing_trust_path(certificate, trusted, others)
+        raise errors[0] if errors else _explain_missing_trust_path(certificate, snapshot, other_certificates)
     return valid_paths
 
 
@@ -200,27 +200,27 @@ def make_untrusted_error(certificate: x509.Certificate, cause: str, authority: x
     )
 
 
-def has_trusted_issuer_with_crl(certificate: Certificate, trusted: TrustSnapshot) -> bool:
+def has_trusted_issuer_with_crl(certificate: Certificate, snapshot: TrustSnapshot) -> bool:
     """Return whether the certificate's issuer is trusted and has a CRL.
 
     Issuers are compared by name, because certificates bound by older releases have no stored file.
     """
-    crl_issuers = {revocation_list.issuer.human_friendly for revocation_list in trusted.crls}
+    crl_issuers = {revocation_list.issuer.human_friendly for revocation_list in snapshot.crls}
     return certificate.issuer in {
         _format_x509_name(authority, "subject")
-        for authority in trusted.authorities
-        if authority.subject.human_friendly in crl_issuers and not trusted.find_missing_issuer(authority)
+        for authority in snapshot.authorities
+        if authority.subject.human_friendly in crl_issuers and not snapshot.find_missing_issuer(authority)
     }
 
 
-def verify_raw_signature(certificate: x509.Certificate, signed: bytes, signature: bytes) -> bool:
+def verify_raw_signature(certificate: x509.Certificate, signed_bytes: bytes, signature: bytes) -> bool:
     """Return whether the certificate's key made a raw signature (RSA PKCS#1 v1.5 or ECDSA, with SHA-256)."""
     key = load_der_public_key(certificate.public_key.dump())
     try:
         if isinstance(key, RSAPublicKey):
-            key.verify(signature, signed, PKCS1v15(), SHA256())
+            key.verify(signature, signed_bytes, PKCS1v15(), SHA256())
         elif isinstance(key, EllipticCurvePublicKey):
-            key.verify(signature, signed, ECDSA(SHA256()))
+            key.verify(signature, signed_bytes, ECDSA(SHA256()))
         else:
             return False
     except InvalidSignature:

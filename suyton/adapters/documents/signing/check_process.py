@@ -12,12 +12,12 @@ from suyton.process import flush_and_exit
 
 
 class _FixedTrust(TrustFolder):
-    def __init__(self, trusted: TrustSnapshot) -> None:
+    def __init__(self, snapshot: TrustSnapshot) -> None:
         super().__init__(None)
-        self._given = trusted
+        self._snapshot = snapshot
 
     def load_snapshot(self) -> TrustSnapshot:
-        return self._given
+        return self._snapshot
 
 
 def main() -> None:

@@ -155,13 +155,13 @@ class KeyRing:
             raise KeyMissing(holder=holder) from None
 
 
-Key = EllipticCurvePrivateKey | RSAPrivateKey
+PrivateKey = EllipticCurvePrivateKey | RSAPrivateKey
 
 
 class InMemorySigner(Signer):
     """Signs with a loaded key. pyHanko's ``SimpleSigner`` loads an RSA key twice per signature."""
 
-    def __init__(self, key: Key, certificate: x509.Certificate, chain: Iterable[x509.Certificate]) -> None:
+    def __init__(self, key: PrivateKey, certificate: x509.Certificate, chain: Iterable[x509.Certificate]) -> None:
         self._key = key
         store = SimpleCertificateStore()
         store.register_multiple(chain)

@@ -69,7 +69,7 @@ class NumberFields:
         revision.root[NameObject("/AcroForm")] = revision.add_object(form)
         revision.update_root()
 
-        for name, position in paper.places.items():
+        for name, position in paper.field_positions.items():
             if name in SIGNATURE_FIELD_LOCKS:
                 _add_signature_field(revision, name, position)
             else:
@@ -77,16 +77,16 @@ class NumberFields:
         _add_hidden_log_proof_field(revision)
         return revision.serialize_pdf()
 
-    def fill_number_and_date(self, signed: bytes, number: str, dated: str, proof: str = "") -> bytes:
+    def fill_number_and_date(self, signed_pdf: bytes, number: str, date_line: str, proof: str = "") -> bytes:
         """Fill in the number, date and proof in a new revision that keeps signatures valid.
 
-        ``number`` is like ``2051/QĐ-UBND``, and ``dated`` like ``Bắc Kạn, ngày 05 tháng 01 năm
+        ``number`` is like ``2051/QĐ-UBND``, and ``date_line`` like ``Bắc Kạn, ngày 05 tháng 01 năm
         2024``. Papers prepared before the transparency log existed have no field for ``proof``. The
         same input gives the same bytes.
         """
-        revision = Revision(signed)
-        day = dated.rpartition(", ")[2]
-        texts_by_field = {NUMBER: number, DATE: dated, ANNEX_NUMBER: number, ANNEX_DATE: day}
+        revision = Revision(signed_pdf)
+        date_text = date_line.rpartition(", ")[2]
+        texts_by_field = {NUMBER: number, DATE: date_line, ANNEX_NUMBER: number, ANNEX_DATE: date_text}
         if proof:
             texts_by_field[PROOF] = proof
 

@@ -66,34 +66,36 @@ class RevocationFetcher:
         self._trust = trust
         self._store = store
 
-    async def refresh_revocation_data(self, files: Sequence[bytes], *, everything: bool = False) -> None:
-        """Fetch revocation data for the entered authorities and the certificates in ``files``.
+    async def refresh_revocation_data(
+        self, certificate_files: Sequence[bytes], *, even_if_not_due: bool = False
+    ) -> None:
+        """Fetch revocation data for the entered authorities and the certificates in ``certificate_files``.
 
-        Only sources that are due are fetched, unless ``everything`` is set. A failure is stored
+        Only sources that are due are fetched, unless ``even_if_not_due`` is set. A failure is stored
         with its source, not raised.
         """
         snapshot = await asyncio.to_thread(self._trust.load_snapshot)
-        await asyncio.to_thread(remember_revocations, snapshot, self._store, files)
+        await asyncio.to_thread(remember_revocations, snapshot, self._store, certificate_files)
 
         bundles = [[intermediate] for intermediate in snapshot.intermediates]
-        bundles.extend(map(parse_x509_certificates, files))
+        bundles.extend(map(parse_x509_certificates, certificate_files))
         paths = []
         for certificate, *other_certificates in bundles:
             with suppress(CertificateUntrusted, ValueError, TypeError):
                 trusted_paths = await build_trusted_paths(certificate, snapshot, datetime.now(UTC), other_certificates)
                 paths.append(trusted_paths[0])
 
-        first_targets = await asyncio.to_thread(_map_fetch_targets, paths, snapshot)
-        await self._refresh_sources(first_targets.values(), snapshot, everything=everything)
+        first_targets_by_id = await asyncio.to_thread(_map_fetch_targets, paths, snapshot)
+        await self._refresh_sources(first_targets_by_id.values(), snapshot, even_if_not_due=even_if_not_due)
 
         # A list that has just arrived may name a delta list.
         snapshot = await asyncio.to_thread(self._trust.load_snapshot)
-        all_targets = await asyncio.to_thread(_map_fetch_targets, paths, snapshot)
-        new_targets = [all_targets[source_id] for source_id in all_targets.keys() - first_targets]
-        await self._refresh_sources(new_targets, snapshot, everything=everything)
+        all_targets_by_id = await asyncio.to_thread(_map_fetch_targets, paths, snapshot)
+        new_targets = [all_targets_by_id[source_id] for source_id in all_targets_by_id.keys() - first_targets_by_id]
+        await self._refresh_sources(new_targets, snapshot, even_if_not_due=even_if_not_due)
 
     async def _refresh_sources(
-        self, targets: Iterable[_FetchTarget], snapshot: TrustSnapshot, *, everything: bool
+        self, targets: Iterable[_FetchTarget], snapshot: TrustSnapshot, *, even_if_not_due: bool
     ) -> None:
         now = datetime.now(UTC)
         stored_sources_by_id = {source.id: source for source in await asyncio.to_thread(self._store.list_sources)}
@@ -101,7 +103,7 @@ class RevocationFetcher:
 
         async def refresh_if_due(target: _FetchTarget) -> None:
             source = stored_sources_by_id.get(target.source.id, target.source)
-            if everything or source.is_refresh_due(now):
+            if even_if_not_due or source.is_refresh_due(now):
                 async with slots:
                     await self._refresh_source(replace(target, source=source), snapshot)
 
@@ -120,12 +122,12 @@ class RevocationFetcher:
             await asyncio.to_thread(self._store.save_fetched_content, verified_source, content)
 
 
-def _map_fetch_targets(paths: Iterable[ValidationPath], trusted: TrustSnapshot) -> Mapping[str, _FetchTarget]:
+def _map_fetch_targets(paths: Iterable[ValidationPath], snapshot: TrustSnapshot) -> Mapping[str, _FetchTarget]:
     targets = {}
     for path in paths:
         for issuer, certificate in pairwise(path.iter_certs(include_root=True)):
             with suppress(ValueError, TypeError):  # a malformed extension
-                for source in _list_revocation_sources(certificate, issuer, trusted):
+                for source in _list_revocation_sources(certificate, issuer, snapshot):
                     if source.address.lower().startswith(("http://", "https://")):
                         targets[source.id] = _FetchTarget(source, certificate, issuer, path)
     return targets
@@ -184,7 +186,7 @@ async def _fetch_verified_revocation_data(
             authority = target.path.find_issuing_authority(target.certificate)
             request = format_ocsp_request(target.certificate, authority, certid_hash_algo="sha1", request_nonces=False)
             content = await _download_revocation_data(old_source, request.dump())
-            new_source = await _verify_ocsp_answer(target, content, snapshot)
+            new_source = await _verify_ocsp_response(target, content, snapshot)
     except (ValueError, TypeError, LookupError):
         raise _FetchFailed(FetchFailure.UNREADABLE) from None
 
@@ -233,19 +235,19 @@ def _verify_crl(target: _FetchTarget, content: bytes) -> RevocationSource:
     return replace(target.source, issued_at=crl.this_update, valid_to=valid_to)
 
 
-async def _verify_ocsp_answer(target: _FetchTarget, content: bytes, snapshot: TrustSnapshot) -> RevocationSource:
+async def _verify_ocsp_response(target: _FetchTarget, content: bytes, snapshot: TrustSnapshot) -> RevocationSource:
     """Verify an OCSP response as of now, since its responder's certificate may be newer than the PDF's signature."""
     response = ocsp.OCSPResponse.load(content, strict=True)
     if response["response_status"].native != "successful":
         raise _FetchFailed(FetchFailure.NO_STATUS)
 
     basic_response = response.basic_ocsp_response
-    (answer,) = basic_response["tbs_response_data"]["responses"]
-    status = answer["cert_status"]
+    (single_response,) = basic_response["tbs_response_data"]["responses"]
+    status = single_response["cert_status"]
     if status.name == "unknown":
         raise _FetchFailed(FetchFailure.NO_STATUS)
-    issued_at = answer["this_update"].native
-    valid_to = _require_unexpired_valid_to(issued_at, answer["next_update"].native)
+    issued_at = single_response["this_update"].native
+    valid_to = _require_unexpired_valid_to(issued_at, single_response["next_update"].native)
 
     # pyHanko recognizes the authority by serial number and signature, without comparing keys.
     issuer = target.issuer

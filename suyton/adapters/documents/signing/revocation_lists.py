@@ -34,7 +34,9 @@ class RevocationList:
     scope: bytes
     """Its issuing distribution point; empty if it covers all of the issuer's certificates."""
     is_indirect: bool
+    """Whether it may list the certificates of other issuers."""
     names_delta: bool
+    """Whether it points to a delta list, without which it is incomplete."""
     verified_keys: dict[bytes, bool] = field(default_factory=dict, compare=False)
     """Caches, by a public key's hash, whether that key signed the list."""
 
@@ -113,8 +115,8 @@ def get_serial_bytes(certificate: x509.Certificate) -> bytes:
 def _add_issuer_to_crl_entry(entry: crl.RevokedCertificate, issuer: x509.Name) -> bytes:
     if entry.issuer_name is None:
         names = [x509.GeneralName("directory_name", issuer.copy())]
-        naming = {"extn_id": "certificate_issuer", "critical": True, "extn_value": names}
-        entry["crl_entry_extensions"] = [*(entry["crl_entry_extensions"] or ()), naming]
+        issuer_extension = {"extn_id": "certificate_issuer", "critical": True, "extn_value": names}
+        entry["crl_entry_extensions"] = [*(entry["crl_entry_extensions"] or ()), issuer_extension]
     return bytes(entry.dump())
 
 
@@ -174,19 +176,19 @@ def _split_crl_entries(entries: bytes) -> Iterator[tuple[bytes, bytes]]:
         start += len(header) + len(content)
 
 
-def read_ocsp_answer(response: bytes) -> ocsp.SingleResponse:
-    """Return the one answer in a verified OCSP response."""
+def read_ocsp_single_response(response: bytes) -> ocsp.SingleResponse:
+    """Return the one certificate status in a verified OCSP response."""
     return ocsp.OCSPResponse.load(response).basic_ocsp_response["tbs_response_data"]["responses"][0]
 
 
-def to_crl_entries(answer: ocsp.SingleResponse) -> dict[bytes, bytes]:
+def to_crl_entries(single_response: ocsp.SingleResponse) -> dict[bytes, bytes]:
     """Convert an OCSP response to CRL entries by serial number: one if the certificate is revoked, else none."""
-    if answer["cert_status"].name != "revoked":
+    if single_response["cert_status"].name != "revoked":
         return {}
 
-    revocation = answer["cert_status"].chosen
+    revocation = single_response["cert_status"].chosen
     entry = {
-        "user_certificate": answer["cert_id"]["serial_number"].native,
+        "user_certificate": single_response["cert_id"]["serial_number"].native,
         "revocation_date": x509.Time("general_time", revocation["revocation_time"].native),
         "crl_entry_extensions": [
             {"extn_id": "crl_reason", "extn_value": revocation["revocation_reason"].native or "unspecified"}

@@ -29,20 +29,20 @@ class _DerPickler(pickle.Pickler):
 class SandboxedExaminer:
     def __init__(
         self,
-        trust: Path | None,
+        trust_dir: Path | None,
         find_mirrored_folder: Callable[[], Path | None] = find_no_mirrored_folder,
-        fetched: RevocationStore | None = None,
+        revocation_store: RevocationStore | None = None,
         *,
         seconds: int = TIMEOUT_SECONDS,
     ) -> None:
-        self._trust = TrustFolder(trust, find_mirrored_folder, fetched)
-        self._pickled: tuple[TrustSnapshot, bytes] | None = None
-        self._confined = SandboxedProcess(seconds=seconds)
+        self._trust = TrustFolder(trust_dir, find_mirrored_folder, revocation_store)
+        self._pickle_cache: tuple[TrustSnapshot | None, bytes] = None, b""
+        self._sandbox = SandboxedProcess(seconds=seconds)
 
     def examine_signatures(self, file: Path) -> Examination:
         """Verify a PDF's signatures in the subprocess. Raises FileTooComplex or CheckerBusy."""
         module = "suyton.adapters.documents.signing.check_process"
-        output = self._confined.run_module(module, str(file), given=self._pickle_trust_snapshot())
+        output = self._sandbox.run_module(module, str(file), stdin=self._pickle_trust_snapshot())
         try:
             return EXAMINATION_ADAPTER.validate_json(output)
         except ValueError as error:
@@ -51,8 +51,10 @@ class SandboxedExaminer:
     def _pickle_trust_snapshot(self) -> bytes:
         """Serialize the parsed trust store, so that the subprocess need not parse it again."""
         snapshot = self._trust.require_snapshot()
-        if self._pickled is None or self._pickled[0] is not snapshot:
+        cached_snapshot, pickled_snapshot = self._pickle_cache
+        if cached_snapshot is not snapshot:
             buffer = BytesIO()
             _DerPickler(buffer).dump(snapshot)
-            self._pickled = snapshot, buffer.getvalue()
-        return self._pickled[1]
+            pickled_snapshot = buffer.getvalue()
+            self._pickle_cache = snapshot, pickled_snapshot
+        return pickled_snapshot

@@ -32,18 +32,21 @@ _WEAK_DIGESTS = {"sha1": "SHA-1", "md5": "MD5", "md2": "MD2"}
 
 @dataclass(frozen=True)
 class SignatureEvidence:
-    """The checks of a PDF signature, except trust in its signer. ``signed_at`` is trusted only if ``stamped``."""
+    """The checks of a PDF signature, except trust in its signer. ``signed_at`` is trusted only if ``has_trusted_timestamp``."""
 
     field: str
     certificate: x509.Certificate
-    others: tuple[x509.Certificate, ...]
+    other_certificates: tuple[x509.Certificate, ...]
     crls: tuple[crl.CertificateList, ...]
     intact: bool
+    """Whether the signed bytes still have the hash that was signed."""
     valid: bool
+    """Whether the certificate's key made the signature."""
     covers_file: bool
     signed_at: datetime | None
-    stamped: bool
+    has_trusted_timestamp: bool
     level: str
+    """The PAdES level, such as ``B-LT``."""
     weak_digest: str = ""
     """The name of the hash function with which the document was signed, if it is a broken one."""
     malformation: str = ""
@@ -73,15 +76,15 @@ class SignedFile:
         signatures = self.reader.embedded_signatures
         if not signatures:
             return False
-        last = signatures[-1]
-        covers = last.evaluate_signature_coverage() is SignatureCoverageLevel.ENTIRE_FILE
-        return covers and gap_holds_only_signature(self.pdf, last)
+        last_signature = signatures[-1]
+        covers_whole_file = last_signature.evaluate_signature_coverage() is SignatureCoverageLevel.ENTIRE_FILE
+        return covers_whole_file and gap_holds_only_signature(self.pdf, last_signature)
 
     def hash_up_to_signature(self, signature: EmbeddedPdfSignature) -> str:
         _, _, gap_end, tail_length = (int(number) for number in signature.byte_range)
         return hashlib.sha256(self.pdf[: gap_end + tail_length]).hexdigest()
 
-    def verify_signature(self, signature: EmbeddedPdfSignature, trusted: TrustSnapshot) -> SignatureEvidence:
+    def verify_signature(self, signature: EmbeddedPdfSignature, snapshot: TrustSnapshot) -> SignatureEvidence:
         """Verify one signature. Raises ValueError if it is too broken to identify a signer."""
         is_intact = False
         is_valid = False
@@ -89,7 +92,7 @@ class SignedFile:
         malformation = ""
         if claimed_time := _read_unverified_timestamp(signature) or signature.self_reported_timestamp:
             try:
-                is_intact, is_valid, stamped_at = self._check_integrity_and_timestamp(signature, trusted, claimed_time)
+                is_intact, is_valid, stamped_at = self._check_integrity_and_timestamp(signature, snapshot, claimed_time)
             except (SignatureValidationError, PdfError) as error:
                 malformation = str(error)
         else:
@@ -99,14 +102,16 @@ class SignedFile:
         return SignatureEvidence(
             field=signature.field_name,
             certificate=signature.signer_cert,
-            others=tuple(signature.other_embedded_certs),
+            other_certificates=tuple(signature.other_embedded_certs),
             crls=crls,
             intact=is_intact and gap_holds_only_signature(self.pdf, signature),
             valid=is_valid,
             covers_file=self._is_unaltered_since_signing(signature),
             signed_at=stamped_at or signature.self_reported_timestamp,
-            stamped=stamped_at is not None,
-            level=self._determine_pades_level(signature, trusted, stamped=stamped_at is not None, has_crls=bool(crls)),
+            has_trusted_timestamp=stamped_at is not None,
+            level=self._determine_pades_level(
+                signature, snapshot, has_trusted_timestamp=stamped_at is not None, has_crls=bool(crls)
+            ),
             weak_digest=_find_weak_digest(signature),
             malformation=malformation,
         )
@@ -148,9 +153,9 @@ class SignedFile:
         return tuple(crl.CertificateList.load(stream.get_object().data) for stream in streams)
 
     def _determine_pades_level(
-        self, signature: EmbeddedPdfSignature, snapshot: TrustSnapshot, *, stamped: bool, has_crls: bool
+        self, signature: EmbeddedPdfSignature, snapshot: TrustSnapshot, *, has_trusted_timestamp: bool, has_crls: bool
     ) -> str:
-        if not stamped:
+        if not has_trusted_timestamp:
             return "B-B"
         if not has_crls:
             return "B-T"
@@ -161,22 +166,22 @@ class SignedFile:
         ]
         return "B-LTA" if any(self._is_valid_document_timestamp(stamp, snapshot) for stamp in later_stamps) else "B-LT"
 
-    def _is_valid_document_timestamp(self, stamp: EmbeddedPdfSignature, trusted: TrustSnapshot) -> bool:
+    def _is_valid_document_timestamp(self, stamp: EmbeddedPdfSignature, snapshot: TrustSnapshot) -> bool:
         content = stamp.signed_data["encap_content_info"]["content"]
         at = content.parsed["gen_time"].native
-        context = trusted.build_path_context(at, stamp.other_embedded_certs)
+        context = snapshot.build_path_context(at, stamp.other_embedded_certs)
         try:
             status = asyncio.run(async_validate_pdf_timestamp(stamp, context, skip_diff=True))
         except (SignatureValidationError, PdfError):
             return False
-        return self._is_trusted_timestamp(status, trusted, at) and gap_holds_only_signature(self.pdf, stamp)
+        return self._is_trusted_timestamp(status, snapshot, at) and gap_holds_only_signature(self.pdf, stamp)
 
-    def _is_trusted_timestamp(self, stamp: SignatureStatus, trusted: TrustSnapshot, at: datetime) -> bool:
+    def _is_trusted_timestamp(self, stamp: SignatureStatus, snapshot: TrustSnapshot, at: datetime) -> bool:
         """Return whether a time stamp is valid, and its authority trusted and not revoked."""
         path = stamp.validation_path
         if not (stamp.intact and stamp.valid and stamp.trusted and path):
             return False
-        return is_unrevoked(path, trusted, at, self._read_embedded_crls())
+        return is_unrevoked(path, snapshot, at, self._read_embedded_crls())
 
 
 def _find_weak_digest(signature: EmbeddedPdfSignature) -> str:

@@ -1,7 +1,7 @@
 """The trust store: root and intermediate certificates, revocation lists and OCSP responses.
 
 Nothing is fetched here, so validation also works offline. Changes to the folders, and new responses
-stored by ``fetching``, take effect at the next check.
+stored by ``revocation_fetching``, take effect at the next check.
 """
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
@@ -40,7 +40,7 @@ from suyton.domain.decision.certificate_revocation import RevocationSource, Sour
 from suyton.domain.errors import CheckerBusy
 from suyton.ports.documents import RevocationStore
 
-Kind = TypeVar("Kind")
+ParsedT = TypeVar("ParsedT")
 
 ROOTS = "roots"
 INTERMEDIATES = "intermediates"
@@ -74,9 +74,9 @@ ALGORITHM_POLICY = _Sha1InChainsOnly()
 class SignatureVerifier(DefaultSignatureValidator):
     """Verifies a certificate authority's signature on a CRL or OCSP response, rejecting MD5 unlike pyHanko."""
 
-    def __init__(self, originals: Mapping[bytes, RevocationList] | None = None) -> None:
-        """Take ``originals``, which maps the content of each CRL excerpt to the list that was really signed."""
-        self._originals = originals or {}
+    def __init__(self, originals_by_excerpt: Mapping[bytes, RevocationList] | None = None) -> None:
+        """Take ``originals_by_excerpt``, which maps the content of each CRL excerpt to the list that was really signed."""
+        self._originals_by_excerpt = originals_by_excerpt or {}
 
     def validate_signature(
         self,
@@ -88,7 +88,7 @@ class SignatureVerifier(DefaultSignatureValidator):
     ) -> None:
         if not ALGORITHM_POLICY.signature_algorithm_allowed(signature_algorithm, None, public_key_info):
             raise InvalidSignature
-        if original := self._originals.get(signed_data):
+        if original := self._originals_by_excerpt.get(signed_data):
             signed_data = original.signed_bytes
         try:
             super().validate_signature(signature, signed_data, public_key_info, signature_algorithm, context)
@@ -96,10 +96,12 @@ class SignatureVerifier(DefaultSignatureValidator):
             raise InvalidSignature from None
 
 
-def find_crl_signer(listed: RevocationList, authorities: Iterable[x509.Certificate]) -> x509.Certificate | None:
+def find_crl_signer(
+    revocation_list: RevocationList, authorities: Iterable[x509.Certificate]
+) -> x509.Certificate | None:
     """Return the first of these authorities that has the name of the list's issuer and the key that signed it."""
     for authority in authorities:
-        if authority.subject == listed.issuer and _is_signed_with(listed, authority.public_key):
+        if authority.subject == revocation_list.issuer and _is_signed_with(revocation_list, authority.public_key):
             return authority
     return None
 
@@ -128,34 +130,41 @@ class TrustSnapshot:
     roots: tuple[x509.Certificate, ...] = ()
     intermediates: tuple[x509.Certificate, ...] = ()
     crls: tuple[RevocationList, ...] = ()
-    answers: tuple[RevocationSource, ...] = ()
-    """The verified OCSP responses."""
-    responses: tuple[bytes, ...] = ()
-    """The same responses as DER, for long-term signatures to embed."""
-    remembered: tuple[SignedEntries, ...] = ()
+    ocsp_sources: tuple[RevocationSource, ...] = ()
+    """The source of each verified OCSP response, with its status and validity."""
+    ocsp_responses: tuple[bytes, ...] = ()
+    """The responses as DER, in the same order, for long-term signatures to embed."""
+    remembered_lists: tuple[SignedEntries, ...] = ()
     """The entries of all lists and responses that were ever in use."""
 
     @property
     def authorities(self) -> tuple[x509.Certificate, ...]:
         return (*self.roots, *self.intermediates)
 
-    def build_path_context(self, at: datetime, others: Iterable[x509.Certificate] = ()) -> ValidationContext:
+    def build_path_context(
+        self, at: datetime, other_certificates: Iterable[x509.Certificate] = ()
+    ) -> ValidationContext:
         """Build the context for path validation at ``at`` (RFC 5280, 6). It does not check revocation."""
-        return self._build_validation_context(at, others)
+        return self._build_validation_context(at, other_certificates)
 
-    def build_long_term_signing_context(self, at: datetime, others: Iterable[x509.Certificate]) -> ValidationContext:
+    def build_long_term_signing_context(
+        self, at: datetime, other_certificates: Iterable[x509.Certificate]
+    ) -> ValidationContext:
         """Build a context with the CRLs and OCSP responses that long-term signatures embed."""
         crls = [revocation_list.load_full_crl() for revocation_list in self.crls]
-        return self._build_validation_context(at, others, crls=crls, ocsps=self.responses)
+        return self._build_validation_context(at, other_certificates, crls=crls, ocsps=self.ocsp_responses)
 
     def build_crl_context(
-        self, at: datetime, others: Iterable[x509.Certificate], lists: Sequence[tuple[RevocationList, bytes]]
+        self,
+        at: datetime,
+        other_certificates: Iterable[x509.Certificate],
+        crls_with_entries: Sequence[tuple[RevocationList, bytes]],
     ) -> ValidationContext:
         """Build a validation context from (CRL, entry) pairs, reducing each CRL to that one entry."""
         # pyHanko verifies each signature only once, so a forged list must not borrow a real one's.
         # The earlier list wins, and entered lists come before those in a signed file.
         pairs_by_signature = {}
-        for revocation_list, entry in reversed(lists):
+        for revocation_list, entry in reversed(crls_with_entries):
             pairs_by_signature[revocation_list.load_full_crl().signature] = revocation_list, entry
 
         excerpts = []
@@ -166,7 +175,7 @@ class TrustSnapshot:
             originals_by_excerpt[excerpt["tbs_cert_list"].dump()] = revocation_list
 
         verifier = SignatureVerifier(originals_by_excerpt)
-        return self._build_validation_context(at, others, crls=excerpts, signature_validator=verifier)
+        return self._build_validation_context(at, other_certificates, crls=excerpts, signature_validator=verifier)
 
     def build_ocsp_context(
         self, at: datetime, issuer: x509.Certificate, response: ocsp.OCSPResponse
@@ -188,14 +197,14 @@ class TrustSnapshot:
             **options,
         )
 
-    def list_ocsp_answers(self, certificate: x509.Certificate) -> list[tuple[RevocationSource, bytes]]:
-        answers = zip(self.answers, self.responses, strict=True)
-        return [(source, response) for source, response in answers if source.fingerprint == certificate.sha256.hex()]
+    def list_ocsp_responses(self, certificate: x509.Certificate) -> list[tuple[RevocationSource, bytes]]:
+        pairs = zip(self.ocsp_sources, self.ocsp_responses, strict=True)
+        return [(source, response) for source, response in pairs if source.fingerprint == certificate.sha256.hex()]
 
     def find_next_ocsp_expiry(self, authority: x509.Name) -> datetime | None:
         now = datetime.now(UTC)
         name = get_common_name(authority)
-        expiries = (answer.valid_to for answer in self.answers if answer.authority == name)
+        expiries = (source.valid_to for source in self.ocsp_sources if source.authority == name)
         return min((expiry for expiry in expiries if expiry and expiry > now), default=None)
 
     def find_missing_issuer(self, authority: x509.Certificate) -> str:
@@ -235,8 +244,8 @@ class TrustSnapshot:
 
 def get_common_name(name: x509.Name) -> str:
     """Return the common name of a subject or issuer, or else the full name."""
-    common = name.native.get("common_name")
-    return common if isinstance(common, str) else str(name.human_friendly)
+    common_name = name.native.get("common_name")
+    return common_name if isinstance(common_name, str) else str(name.human_friendly)
 
 
 class TrustFolder:
@@ -250,14 +259,14 @@ class TrustFolder:
         self,
         folder: Path | None,
         find_mirrored_folder: Callable[[], Path | None] = find_no_mirrored_folder,
-        fetched: RevocationStore | None = None,
+        revocation_store: RevocationStore | None = None,
     ) -> None:
         self._folder = folder
         self._find_mirrored_folder = find_mirrored_folder
-        self._revocation_store = fetched
+        self._revocation_store = revocation_store
         self._snapshot_cache: tuple[object, TrustSnapshot] = None, TrustSnapshot()
         """The cache key (the state of the files and sources) and the cached snapshot."""
-        self._remembered: dict[str, SignedEntries] = {}
+        self._remembered_lists_by_id: dict[str, SignedEntries] = {}
         self._had_folder = bool(folder and folder.is_dir())
 
     def list_folders(self) -> tuple[Path, ...]:
@@ -283,9 +292,9 @@ class TrustFolder:
                 *chain(*_parse_subfolder(folders, INTERMEDIATES, parse_certificate)),
             ),
             crls=(*chain(*_parse_subfolder(folders, CRLS, parse_crl_cached)), *map(parse_crl_cached, fetched_crls)),
-            answers=ocsp_sources,
-            responses=self._load_fetched_revocation_data(ocsp_sources),
-            remembered=self._load_remembered_revocations(seen_count),
+            ocsp_sources=ocsp_sources,
+            ocsp_responses=self._load_fetched_revocation_data(ocsp_sources),
+            remembered_lists=self._load_remembered_revocations(seen_count),
         )
         self._snapshot_cache = cache_key, snapshot
         return snapshot
@@ -313,14 +322,14 @@ class TrustFolder:
             else ()
         )
 
-    def _load_remembered_revocations(self, count: int) -> tuple[SignedEntries, ...]:
-        if self._revocation_store and count != len(self._remembered):
-            self._remembered = {
-                record.id: self._remembered.get(record.id)
+    def _load_remembered_revocations(self, seen_count: int) -> tuple[SignedEntries, ...]:
+        if self._revocation_store and seen_count != len(self._remembered_lists_by_id):
+            self._remembered_lists_by_id = {
+                record.id: self._remembered_lists_by_id.get(record.id)
                 or SignedEntries(record.signer, record.issued_at, index_crl_entries(record.entries))
                 for record in self._revocation_store.list_seen_revocations()
             }
-        return tuple(self._remembered.values())
+        return tuple(self._remembered_lists_by_id.values())
 
 
 def _load_roots(folders: Iterable[Path]) -> tuple[tuple[x509.Certificate, ...], tuple[x509.Certificate, ...]]:
@@ -337,7 +346,9 @@ def _load_roots(folders: Iterable[Path]) -> tuple[tuple[x509.Certificate, ...], 
     return tuple(roots), tuple(intermediates)
 
 
-def _parse_subfolder(folders: Iterable[Path], subfolder: str, parse: Callable[[bytes], Kind]) -> Iterator[list[Kind]]:
+def _parse_subfolder(
+    folders: Iterable[Path], subfolder: str, parse: Callable[[bytes], ParsedT]
+) -> Iterator[list[ParsedT]]:
     """Yield the contents of each file."""
     for path in _list_subfolder_files(folders, subfolder):
         try:

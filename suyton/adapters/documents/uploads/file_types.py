@@ -104,25 +104,28 @@ def may_be_unreadable_pdf(content: BinaryIO) -> bool:
 
 
 def _detect_markup_or_plain_text(head: bytes) -> str:
-    start = head.replace(b"\x00", b"").lstrip(_BEFORE_TEXT)
-    if start.startswith(_PDF_MAGIC):
+    text_start = head.replace(b"\x00", b"").lstrip(_BEFORE_TEXT)
+    if text_start.startswith(_PDF_MAGIC):
         return "pdf"
-    if markup := _MARKUP.search(start):
+    if markup := _MARKUP.search(text_start):
         return "svg" if b"<svg" in markup.group().lower() else "html"
-    return "xml" if start.startswith(b"<?xml") else "txt"
+    return "xml" if text_start.startswith(b"<?xml") else "txt"
 
 
 _ZIP_END_MAGIC = b"PK\x05\x06"
 _ZIP_END_BYTES = 22
-_COMMENT_BYTES = 0xFFFF
+_MAX_ZIP_COMMENT_BYTES = 0xFFFF
 _MAX_DIRECTORY_BYTES = 1024 * 1024
 """Size limit of a ZIP's central directory (about 10,000 entries), to bound memory use."""
-_TYPES_BYTES = 1024 * 1024
+_MAX_CONTENT_TYPES_BYTES = 1024 * 1024
 """The read limit for ``[Content_Types].xml``, whatever its uncompressed size."""
 
-_OOXML = re.compile(rb"(wordprocessing|spreadsheet)ml\.(?:document|sheet|template)\.main\+xml")
+_OOXML_MAIN_PART = re.compile(rb"(wordprocessing|spreadsheet)ml\.(?:document|sheet|template)\.main\+xml")
 """Matches the main part's content type. Its name varies: Word Online uses ``document2.xml``."""
-_ODF = {"application/vnd.oasis.opendocument.text": "odt", "application/vnd.oasis.opendocument.spreadsheet": "ods"}
+_KIND_BY_ODF_MEDIA_TYPE = {
+    "application/vnd.oasis.opendocument.text": "odt",
+    "application/vnd.oasis.opendocument.spreadsheet": "ods",
+}
 _EMPTY_LIBRARIES = ("/script-lb.xml", "/script-lc.xml", "/dialog-lb.xml", "/dialog-lc.xml")
 """The files that LibreOffice writes for an empty macro library."""
 
@@ -145,7 +148,7 @@ def detect_zip_kind(content: BinaryIO) -> str:
 
 def _detect_ooxml_kind(package: zipfile.ZipFile, names: list[str]) -> str:
     with package.open("[Content_Types].xml") as types_file:
-        content_types = types_file.read(_TYPES_BYTES).lower()
+        content_types = types_file.read(_MAX_CONTENT_TYPES_BYTES).lower()
     lowercase_names = [name.lower() for name in names]
     if (
         b"macroenabled" in content_types
@@ -155,7 +158,7 @@ def _detect_ooxml_kind(package: zipfile.ZipFile, names: list[str]) -> str:
     ):
         return "macros"
 
-    main_part = _OOXML.search(content_types)
+    main_part = _OOXML_MAIN_PART.search(content_types)
     if main_part is None:
         return "archive"
     return "docx" if main_part[1] == b"wordprocessing" else "xlsx"
@@ -167,13 +170,13 @@ def _detect_opendocument_kind(package: zipfile.ZipFile, names: list[str]) -> str
     runs_code = any(
         name.startswith(("Basic/", "Scripts/")) and not name.endswith(("/", *_EMPTY_LIBRARIES)) for name in names
     )
-    return "macros" if runs_code else _ODF.get(media_type, "archive")
+    return "macros" if runs_code else _KIND_BY_ODF_MEDIA_TYPE.get(media_type, "archive")
 
 
 def _is_zip_directory_small(content: BinaryIO) -> bool:
     """Return whether the ZIP's central directory is within the limit. ZIP64 never is."""
     size = content.seek(0, 2)
-    content.seek(max(0, size - _ZIP_END_BYTES - _COMMENT_BYTES))
+    content.seek(max(0, size - _ZIP_END_BYTES - _MAX_ZIP_COMMENT_BYTES))
     tail = content.read()
     offset = len(tail) - _ZIP_END_BYTES
     if not (tail[offset : offset + 4] == _ZIP_END_MAGIC and tail.endswith(b"\0\0")):
@@ -211,16 +214,16 @@ def detect_ole_kind(content: BinaryIO) -> str:
     try:
         reader = _OleReader(content)
         entries = dict(reader.iter_entries())
-        flags = b""
+        word_flags = b""
         if word_entry := entries.get("worddocument"):
             root_entry = next(iter(entries.values()))
-            flags = reader.read_stream_start(word_entry, root_entry)[11:12]
+            word_flags = reader.read_stream_start(word_entry, root_entry)[11:12]
     except (struct.error, ValueError, OverflowError):
         return "unknown"
 
     if entries.keys() & _MACRO_STREAMS:
         return "macros"
-    if flags and flags[0] & _IS_ENCRYPTED:
+    if word_flags and word_flags[0] & _IS_ENCRYPTED:
         return "encrypted"
     return next((kind for name, kind in _KIND_BY_OLE_STREAM.items() if name in entries), "unknown")
 
@@ -236,24 +239,24 @@ class _OleReader:
         if sector_shift not in {9, 12}:
             raise ValueError(sector_shift)
         self._sector_bytes = 1 << sector_shift
-        (self._first,) = struct.unpack_from("<L", header, 48)
-        (self._more_table,) = struct.unpack_from("<L", header, 68)
-        self._table = list(struct.unpack_from(f"<{_FAT_SECTORS_IN_HEADER}L", header, 76))
+        (self._first_directory_sector,) = struct.unpack_from("<L", header, 48)
+        (self._next_table_list_sector,) = struct.unpack_from("<L", header, 68)
+        self._table_sectors = list(struct.unpack_from(f"<{_FAT_SECTORS_IN_HEADER}L", header, 76))
 
     def read_stream_start(self, entry: bytes, root_entry: bytes) -> bytes:
         """Return the first bytes of an entry's stream. Short streams are stored inside the root entry's stream."""
         sector, size = struct.unpack_from("<LL", entry, 116)
         if size >= _SHORTEST_STREAM_IN_SECTORS:
             return self._read_sector(sector)
-        steps, offset = divmod(sector * _MINI_SECTOR_BYTES, self._sector_bytes)
+        sectors_to_skip, offset = divmod(sector * _MINI_SECTOR_BYTES, self._sector_bytes)
         (sector,) = struct.unpack_from("<L", root_entry, 116)
-        for _ in range(min(steps, _MAX_DIRECTORY_SECTORS)):
+        for _ in range(min(sectors_to_skip, _MAX_DIRECTORY_SECTORS)):
             sector = self._find_next_sector(sector)
         return self._read_sector(sector)[offset:]
 
     def iter_entries(self) -> Iterator[tuple[str, bytes]]:
         """Yield the name of each stream and storage, in lower case, with its directory entry."""
-        sector = self._first
+        sector = self._first_directory_sector
         for _ in range(_MAX_DIRECTORY_SECTORS):
             if sector >= _SECTOR_NUMBER_LIMIT:
                 return
@@ -268,20 +271,22 @@ class _OleReader:
     def _find_next_sector(self, sector: int) -> int:
         entries_per_sector = self._sector_bytes // 4
         number = sector // entries_per_sector
-        while number >= len(self._table):
+        while number >= len(self._table_sectors):
             self._extend_allocation_table()
-        following: int
-        (following,) = struct.unpack_from("<L", self._read_sector(self._table[number]), sector % entries_per_sector * 4)
-        return following
+        next_sector: int
+        (next_sector,) = struct.unpack_from(
+            "<L", self._read_sector(self._table_sectors[number]), sector % entries_per_sector * 4
+        )
+        return next_sector
 
     def _extend_allocation_table(self) -> None:
-        if self._more_table >= _SECTOR_NUMBER_LIMIT:
+        if self._next_table_list_sector >= _SECTOR_NUMBER_LIMIT:
             raise ValueError("a sector past the table")
-        *table_sectors, self._more_table = struct.unpack(
-            f"<{self._sector_bytes // 4}L", self._read_sector(self._more_table)
+        *table_sectors, self._next_table_list_sector = struct.unpack(
+            f"<{self._sector_bytes // 4}L", self._read_sector(self._next_table_list_sector)
         )
-        self._table += table_sectors
-        if len(self._table) > 1_000_000:
+        self._table_sectors += table_sectors
+        if len(self._table_sectors) > 1_000_000:
             raise ValueError("a table without end")
 
     def _read_sector(self, number: int) -> bytes:

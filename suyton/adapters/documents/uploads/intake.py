@@ -32,7 +32,7 @@ class Uploads:
         self._store = store
         self._rule = rule
         self._scanner = scanner
-        self._confined = SandboxedProcess()
+        self._sandbox = SandboxedProcess()
 
     def check_upload_quota(self, unused_bytes: int, size: int) -> None:
         """Raise FilesUnused if ``size`` more bytes would exceed the user's quota of uploads that no case uses."""
@@ -73,8 +73,8 @@ class Uploads:
         if file_kind != "pdf" or not may_be_unreadable_pdf(content):
             return file_kind
         content.seek(0)
-        return self._confined.run_module(
-            "suyton.adapters.documents.uploads.check_process", given=content.read()
+        return self._sandbox.run_module(
+            "suyton.adapters.documents.uploads.check_process", stdin=content.read()
         ).decode()
 
     def _require_allowed_kind(self, detected_file_kind: str, file_name: str, paper_kind: str) -> str:

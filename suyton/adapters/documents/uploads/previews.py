@@ -24,16 +24,16 @@ class PagePreviews:
 
     def __init__(self, store: DocumentStore) -> None:
         self._store = store
-        self._confined = SandboxedProcess()
-        self._retry_after: dict[str, float] = {}
+        self._sandbox = SandboxedProcess()
+        self._retry_times_by_hash: dict[str, float] = {}
         """Maps the hash of a file that hit the limits to the time when it may be retried."""
-        self.words = lru_cache(PREVIEW_CACHE_SIZE)(self._extract_page_texts)
-        self.picture = lru_cache(PREVIEW_CACHE_SIZE)(self._render_page_png)
-        self.photo = lru_cache(PREVIEW_CACHE_SIZE)(self._render_photo_jpeg)
+        self.extract_page_texts = lru_cache(PREVIEW_CACHE_SIZE)(self._extract_page_texts)
+        self.render_page_png = lru_cache(PREVIEW_CACHE_SIZE)(self._render_page_png)
+        self.render_photo_jpeg = lru_cache(PREVIEW_CACHE_SIZE)(self._render_photo_jpeg)
 
     def _extract_page_texts(self, sha256: str) -> tuple[PageText, ...]:
         """Extract the text of the first and last pages (empty for a scan). Raises the sandbox's and the store's errors."""
-        return tuple(PageText(*page) for page in json.loads(self._run_preview_process(sha256, 0)))
+        return tuple(PageText(*page) for page in json.loads(self._run_preview_process(sha256, page=0)))
 
     def _render_page_png(self, sha256: str, page: int) -> bytes:
         """Render a page (counted from 1) as PNG; empty if it is absent."""
@@ -41,20 +41,21 @@ class PagePreviews:
 
     def _render_photo_jpeg(self, sha256: str) -> bytes:
         """Render a photo as a small JPEG without camera metadata, such as the location."""
-        small = BytesIO()
-        with Image.open(BytesIO(self._run_preview_process(sha256, 1))) as image:
-            image.convert("RGB").save(small, "JPEG")
-        return small.getvalue()
+        jpeg = BytesIO()
+        with Image.open(BytesIO(self._run_preview_process(sha256, page=1))) as image:
+            image.convert("RGB").save(jpeg, "JPEG")
+        return jpeg.getvalue()
 
     def _run_preview_process(self, sha256: str, page: int) -> bytes:
-        if time.monotonic() < self._retry_after.get(sha256, 0):
+        """Return a page as PNG or, for page 0, the texts of the pages as JSON."""
+        if time.monotonic() < self._retry_times_by_hash.get(sha256, 0):
             raise FileTooComplex()
         with self._store.open(sha256) as content:
             file_bytes = content.read()
         try:
-            return self._confined.run_module(
-                "suyton.adapters.documents.uploads.preview_process", str(page), given=file_bytes
+            return self._sandbox.run_module(
+                "suyton.adapters.documents.uploads.preview_process", str(page), stdin=file_bytes
             )
         except FileTooComplex:
-            self._retry_after[sha256] = time.monotonic() + COOLDOWN_SECONDS
+            self._retry_times_by_hash[sha256] = time.monotonic() + COOLDOWN_SECONDS
             raise

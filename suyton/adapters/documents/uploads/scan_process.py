@@ -19,11 +19,11 @@ PAGES_INSPECTED = 3
 
 def main() -> None:
     """Convert the photos on stdin to a PDF, or inspect the PDF on stdin. Write nothing if the input is unreadable."""
-    command, *sizes = apply_resource_limits()
+    command, *photo_byte_counts = apply_resource_limits()
     stdin = sys.stdin.buffer
     try:
         if command == "convert":
-            output = photos_to_pdf(stdin.read(int(size)) for size in sizes)
+            output = photos_to_pdf(stdin.read(int(byte_count)) for byte_count in photo_byte_counts)
         else:
             output = _inspect_scanned_pdf(stdin.read())
     except (OSError, SyntaxError, ValueError, pypdfium2.PdfiumError):  # Pillow raises the first 3

@@ -16,7 +16,7 @@ PHOTO_KINDS = frozenset({"jpg", "png"})
 MAX_PHOTOS = 40
 CACHE_SIZE = 64
 """Scans are cached because each is read twice: for review, and when it is entered."""
-_PROCESS = "suyton.adapters.documents.uploads.scan_process"
+_PROCESS_MODULE = "suyton.adapters.documents.uploads.scan_process"
 
 
 @dataclass(frozen=True)
@@ -33,7 +33,7 @@ class Scan:
 class ScanReader:
     def __init__(self, store: DocumentStore) -> None:
         self._store = store
-        self._process = SandboxedProcess()
+        self._sandbox = SandboxedProcess()
         self._read_cached = lru_cache(CACHE_SIZE)(self._read_scan_uncached)
 
     def read_scan(self, files: Sequence[DocumentReference]) -> Scan:
@@ -76,7 +76,7 @@ class ScanReader:
             return content.read()
 
     def _run_scan_process(self, files: Sequence[DocumentReference], *arguments: str, stdin: bytes) -> bytes:
-        output = self._process.run_module(_PROCESS, *arguments, given=stdin)
+        output = self._sandbox.run_module(_PROCESS_MODULE, *arguments, stdin=stdin)
         if not output:
             raise NotAScan(name=ListFact(file.name for file in files))
         return output

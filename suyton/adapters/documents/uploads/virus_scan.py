@@ -39,19 +39,19 @@ class ClamdScanner:
         content.seek(0)
         try:
             with self._connect() as connection:
-                answer = _stream_to_scanner(connection, content)
+                reply = _stream_to_scanner(connection, content)
         except OSError as error:
             log.warning("scanner.unavailable %s", type(error).__name__)
             raise ScannerUnavailable() from error
 
-        status = answer.rpartition(" ")[2]
-        if status == _FOUND and not answer.startswith(_NOT_FULLY_SCANNED):
-            virus_name = answer.removeprefix("stream: ").removesuffix(f" {_FOUND}")
+        status = reply.rpartition(" ")[2]
+        if status == _FOUND and not reply.startswith(_NOT_FULLY_SCANNED):
+            virus_name = reply.removeprefix("stream: ").removesuffix(f" {_FOUND}")
             log.warning("upload.infected %s", virus_name)
             raise FileInfected(name=name, found=virus_name)
-        if answer != f"stream: {_CLEAN}":
+        if reply != f"stream: {_CLEAN}":
             # Such as a file longer than the daemon's settings allow.
-            log.warning("scanner.unsure %s", answer)
+            log.warning("scanner.unsure %s", reply)
             raise ScannerUnavailable()
 
     def _connect(self) -> socket.socket:

@@ -15,18 +15,18 @@ _BAGIT_DECLARATION = "BagIt-Version: 1.0\nTag-File-Character-Encoding: UTF-8\n"
 
 class _OutputBuffer:
     def __init__(self) -> None:
-        self._kept = bytearray()
+        self._pending_bytes = bytearray()
 
-    def write(self, piece: bytes) -> int:
-        self._kept += piece
-        return len(piece)
+    def write(self, chunk: bytes) -> int:
+        self._pending_bytes += chunk
+        return len(chunk)
 
     def flush(self) -> None:
         """Do nothing. ``ZipFile`` requires this method."""
 
     def drain_bytes(self) -> bytes:
-        data = bytes(self._kept)
-        self._kept = bytearray()
+        data = bytes(self._pending_bytes)
+        self._pending_bytes = bytearray()
         return data
 
 
@@ -36,19 +36,19 @@ def stream_bagit_zip(
     """Yield a ZIP of the folder ``name``, reading ``payload`` lazily into ``data/`` and closing each file."""
     output = _OutputBuffer()
     hashes_by_path = dict[str, str]()
-    payload_bytes = 0
+    payload_size = 0
     with ZipFile(output, "w") as archive:  # type: ignore[call-overload] # it writes, and asks no more
         for path, content in payload:
             digest = sha256()
             with content, archive.open(_build_zip_entry(f"{name}/data/{path}", content, at), "w") as target:
                 while chunk := content.read(CHUNK_BYTES):
                     digest.update(chunk)
-                    payload_bytes += len(chunk)
+                    payload_size += len(chunk)
                     target.write(chunk)
                     yield output.drain_bytes()
             hashes_by_path[f"data/{path}"] = digest.hexdigest()
 
-        bag_info = {**info, "Payload-Oxum": f"{payload_bytes}.{len(hashes_by_path)}"}
+        bag_info = {**info, "Payload-Oxum": f"{payload_size}.{len(hashes_by_path)}"}
         tag_files = {
             "bagit.txt": _BAGIT_DECLARATION,
             "bag-info.txt": "".join(f"{label}: {value}\n" for label, value in bag_info.items()),
@@ -57,7 +57,7 @@ def stream_bagit_zip(
         tag_hashes = {file_name: hash_text(text) for file_name, text in tag_files.items()}
         tag_files["tagmanifest-sha256.txt"] = _format_bagit_manifest(tag_hashes)
         for file_name, text in tag_files.items():
-            archive.writestr(_build_zip_entry(f"{name}/{file_name}", None, at), text)
+            archive.writestr(_build_zip_entry(f"{name}/{file_name}", content=None, at=at), text)
     yield output.drain_bytes()
 
 

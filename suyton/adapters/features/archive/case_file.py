@@ -14,13 +14,13 @@ from suyton.transparency.proofs import Proof, ProvedEntry
 from suyton.transparency.signed_notes import Verifier
 from suyton.transparency.tree import ProofFault
 
-LINES = "lines/"
-FILES = "files/"
-KEY = "log.txt"
-HISTORY = "history.pdf"
-MINUTES = "minutes/"
-IN_MEMORY = 10_000_000
-PIECE = 1_000_000
+PROOFS_FOLDER = "lines/"
+FILES_FOLDER = "files/"
+KEY_FILE = "log.txt"
+HISTORY_FILE = "history.pdf"
+MINUTES_FOLDER = "minutes/"
+IN_MEMORY_BYTES = 10_000_000
+CHUNK_BYTES = 1_000_000
 MAX_PROOF_BYTES = 2_000_000
 """The bytes read of one proof: more than any act needs, and a guard against ZIP bombs."""
 
@@ -33,17 +33,17 @@ def build_case_file_zip(
     proofs: Iterable[Proof],
     key: Verifier,
     files: Iterable[tuple[str, BinaryIO]],
-    history: bytes,
+    history_pdf: bytes,
     minutes: Iterable[tuple[str, BinaryIO]] = (),
 ) -> BinaryIO:
-    """Build a case file as a rewound ZIP. The ``history`` PDF and the ``minutes`` are only for reading, not proof."""
-    zip_file = SpooledTemporaryFile(max_size=IN_MEMORY)  # noqa: SIM115 (whoever asked reads it)
+    """Build a case file as a rewound ZIP. The ``history_pdf`` PDF and the ``minutes`` are only for reading, not proof."""
+    zip_file = SpooledTemporaryFile(max_size=IN_MEMORY_BYTES)  # noqa: SIM115 (whoever asked reads it)
     with ZipFile(zip_file, "w", ZIP_DEFLATED) as archive:
-        archive.writestr(HISTORY, history)
-        archive.writestr(KEY, f"{key}\n")
+        archive.writestr(HISTORY_FILE, history_pdf)
+        archive.writestr(KEY_FILE, f"{key}\n")
         for proof in proofs:
-            archive.writestr(f"{LINES}{proof.index + 1:09}.txt", str(proof))
-        for folder, members in ((FILES, files), (MINUTES, minutes)):
+            archive.writestr(f"{PROOFS_FOLDER}{proof.index + 1:09}.txt", str(proof))
+        for folder, members in ((FILES_FOLDER, files), (MINUTES_FOLDER, minutes)):
             for name, content in members:
                 with content, archive.open(folder + name, "w", force_zip64=True) as target:
                     shutil.copyfileobj(content, target)
@@ -56,7 +56,7 @@ class CaseFileProblem:
     """A verification failure: a message code and its parameters."""
 
     code: str
-    facts: Mapping[str, object]
+    params: Mapping[str, object]
 
 
 @dataclass(frozen=True)
@@ -65,9 +65,10 @@ class CaseFileReport:
 
     key: str
     """The log's public key as included in the file."""
-    lines: tuple[tuple[int, ProvedEntry], ...]
-    files: int
-    faults: tuple[CaseFileProblem, ...] = field(default=())
+    entries: tuple[tuple[int, ProvedEntry], ...]
+    """Each audit entry with its position in the log."""
+    file_count: int
+    problems: tuple[CaseFileProblem, ...] = field(default=())
 
 
 def verify_case_file(file: IO[bytes], keys: Collection[Verifier] = ()) -> CaseFileReport:
@@ -75,23 +76,25 @@ def verify_case_file(file: IO[bytes], keys: Collection[Verifier] = ()) -> CaseFi
     try:
         with ZipFile(file) as archive:
             root_folder = _find_zip_root_folder(archive)
-            key = _read_zip_member_text(archive, root_folder + KEY).strip()
+            key = _read_zip_member_text(archive, root_folder + KEY_FILE).strip()
             trusted_keys = tuple(keys) or (Verifier.parse_public_key(key),)
             problems: list[CaseFileProblem] = []
             proofs = dict(_iter_verified_inclusion_proofs(archive, root_folder, trusted_keys, problems))
-            hashes = {name: _hash_zip_member(archive, name) for name in _list_zip_members(archive, root_folder + FILES)}
+            hashes_by_file_name = {
+                name: _hash_zip_member(archive, name) for name in _list_zip_members(archive, root_folder + FILES_FOLDER)
+            }
     except (BadZipFile, KeyError, OSError, ValueError, RuntimeError, ProofFault) as error:
         raise NoCaseFile(str(error)) from error
 
     entries = {position: proof.parsed_entry for position, proof in sorted(proofs.items())}
-    problems += [*_find_hash_chain_gaps(proofs), *_find_attachment_problems(entries.values(), hashes)]
-    return CaseFileReport(key, tuple(entries.items()), len(hashes), tuple(problems))
+    problems += [*_find_hash_chain_gaps(proofs), *_find_attachment_problems(entries.values(), hashes_by_file_name)]
+    return CaseFileReport(key, tuple(entries.items()), len(hashes_by_file_name), tuple(problems))
 
 
 def _find_zip_root_folder(archive: ZipFile) -> str:
     """Return the top-level folder that repacking may have added, or ""."""
-    folders = (name.removesuffix(KEY) for name in archive.namelist() if name.endswith(f"/{KEY}"))
-    return "" if KEY in archive.namelist() else min(folders, key=len, default="")
+    folders = (name.removesuffix(KEY_FILE) for name in archive.namelist() if name.endswith(f"/{KEY_FILE}"))
+    return "" if KEY_FILE in archive.namelist() else min(folders, key=len, default="")
 
 
 def _list_zip_members(archive: ZipFile, folder: str) -> list[str]:
@@ -107,7 +110,7 @@ def _read_zip_member_text(archive: ZipFile, name: str) -> str:
 def _hash_zip_member(archive: ZipFile, name: str) -> str:
     digest = sha256()
     with archive.open(name) as content:
-        while chunk := content.read(PIECE):
+        while chunk := content.read(CHUNK_BYTES):
             digest.update(chunk)
     return digest.hexdigest()
 
@@ -116,10 +119,11 @@ def _iter_verified_inclusion_proofs(
     archive: ZipFile, root_folder: str, keys: Collection[Verifier], problems: list[CaseFileProblem]
 ) -> Iterator[tuple[int, Proof]]:
     """Yield each valid proof with its log position; add invalid ones to ``problems``."""
-    for name in _list_zip_members(archive, root_folder + LINES):
+    for name in _list_zip_members(archive, root_folder + PROOFS_FOLDER):
         try:
             proof = Proof.parse_unverified(_read_zip_member_text(archive, name))
-            yield proof.verify_inclusion(keys).place, proof
+            position = proof.verify_inclusion(keys).place
+            yield position, proof
         except ProofFault as error:
             problems.append(CaseFileProblem("unproved", {"line": name, "why": error}))
 
@@ -136,21 +140,24 @@ def _find_hash_chain_gaps(proofs: Mapping[int, Proof]) -> Iterator[CaseFileProbl
         length, last_hash = ends_by_chain.get(chain, (0, GENESIS_HASH))
         if (entry.sequence, entry.previous_hash) != (length + 1, last_hash):
             yield CaseFileProblem("gap", {"case": chain, "line": length + 1})
-        ends_by_chain[chain] = entry.sequence, hash_text(proof.words)
+        entry_json = proof.words
+        ends_by_chain[chain] = entry.sequence, hash_text(entry_json)
 
 
-def _find_attachment_problems(entries: Iterable[ProvedEntry], hashes: Mapping[str, str]) -> Iterator[CaseFileProblem]:
+def _find_attachment_problems(
+    entries: Iterable[ProvedEntry], hashes_by_file_name: Mapping[str, str]
+) -> Iterator[CaseFileProblem]:
     """Yield a failure for each attachment missing or altered, and each unreferenced file."""
-    present_hashes = set(hashes.values())
+    present_hashes = set(hashes_by_file_name.values())
     referenced_hashes = set()
     for entry in entries:
-        for paper in entry.content.get("attachments", ()):
-            referenced_hashes.add(paper["sha256"])
-            if paper["sha256"] not in present_hashes:
-                yield CaseFileProblem("missing", {"file": paper["name"] or paper["sha256"]})
+        for attachment in entry.content.get("attachments", ()):
+            referenced_hashes.add(attachment["sha256"])
+            if attachment["sha256"] not in present_hashes:
+                yield CaseFileProblem("missing", {"file": attachment["name"] or attachment["sha256"]})
         # A fact may also refer to a file by its hash.
         referenced_hashes |= set(entry.entry_facts.values())
 
-    for name, digest in hashes.items():
+    for name, digest in hashes_by_file_name.items():
         if digest not in referenced_hashes:
             yield CaseFileProblem("stranger", {"file": name})

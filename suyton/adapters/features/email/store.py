@@ -25,6 +25,7 @@ class SentEmail:
     text: str
     sent_at: datetime
     rhythm: EmailFrequency
+    """The frequency: whether it was a morning e-mail or an immediate one."""
     refusal: str = ""
     """The SMTP error, if the mail server rejected it."""
     reported: tuple[str, ...] | None = None
@@ -64,8 +65,8 @@ class EmailStore(Queries):
             if preferences.address:
                 session.merge(to_row(preferences, EmailPreferenceRow))
             else:
-                of_theirs = EmailPreferenceRow.account_id == preferences.account_id
-                session.execute(delete(EmailPreferenceRow).where(of_theirs))
+                is_of_account = EmailPreferenceRow.account_id == preferences.account_id
+                session.execute(delete(EmailPreferenceRow).where(is_of_account))
 
     def list_preferences_by_frequency(self, frequency: EmailFrequency) -> tuple[EmailPreferences, ...]:
         """List the preferences of all open accounts that want some topic at this frequency."""
@@ -99,10 +100,13 @@ class EmailStore(Queries):
 
     def record_sent_email(self, email: SentEmail) -> None:
         """Record a sent e-mail, and delete that user's e-mails older than a month."""
-        old = (SentEmailRow.account_id == email.account_id, SentEmailRow.day < email.day - EMAIL_RETENTION)
+        expiry_conditions = (
+            SentEmailRow.account_id == email.account_id,
+            SentEmailRow.day < email.day - EMAIL_RETENTION,
+        )
         with self._transactions.open_write_session() as session:
             session.merge(to_row(email, SentEmailRow))
-            session.execute(delete(SentEmailRow).where(*old))
+            session.execute(delete(SentEmailRow).where(*expiry_conditions))
 
     def list_refusals_since(self, since: datetime, limit: int | None = None) -> tuple[str, ...]:
         """List the SMTP error of each e-mail sent after ``since``, newest first; "" for an accepted e-mail."""

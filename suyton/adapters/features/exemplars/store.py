@@ -54,7 +54,7 @@ from suyton.domain.procedure import Act, Step
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.ports import Notice
 
-MAX_ACTS_SCANNED = 2000
+MAX_AWARDS_SCANNED = 2000
 """How many of a year's awards are scanned for suggestions: those from blocs, then the latest."""
 
 
@@ -81,7 +81,7 @@ class Exemplars(Queries):
             .where(table.year == year, table.stage == NominationStage.AWARDED, table.decision_id != "")
             .where(*build_visibility_conditions(visibility))
             .order_by(is_outside_round, table.decided_at.desc())
-            .limit(MAX_ACTS_SCANNED)
+            .limit(MAX_AWARDS_SCANNED)
         )
 
         suggestions = []
@@ -99,21 +99,23 @@ class Exemplars(Queries):
 
         return sorted(filter(None, suggestions), key=count_reasons, reverse=True)
 
-    def apply_request(self, id_: str, request: OnExemplar, key: str, at: datetime, rulebook: Rulebook) -> Receipt:
+    def apply_request(
+        self, exemplar_id: str, request: OnExemplar, key: str, at: datetime, rulebook: Rulebook
+    ) -> Receipt:
         """Apply an act to the stored exemplar, or create the exemplar."""
         request = request.with_input_hash()
         act = request.to_act(key, at)
-        chain = f"exemplar:{id_}"
+        chain = f"exemplar:{exemplar_id}"
         (tag,) = request.possible_audit_tags
 
         with self._transactions.open_write_session() as session:
             if isinstance(request, OpenExemplar):  # so that its award is not cancelled meanwhile
                 lock_audit_chain(session, f"nomination:{request.nomination_id}")
-            head = lock_audit_chain(session, chain)
+            chain_head = lock_audit_chain(session, chain)
             if receipt := find_receipt_by_key(session, chain, tag, act, request.hash_every_input_field()):
                 return receipt
 
-            exemplar = _read_case_state(session, ExemplarRow, id_)
+            exemplar = _read_case_state(session, ExemplarRow, exemplar_id)
             if isinstance(request, OpenExemplar):
                 case = _read_case_state(session, NominationRow, request.nomination_id)
                 award = _read_exemplar_award(session, case)
@@ -126,7 +128,7 @@ class Exemplars(Queries):
             exemplar = replace(exemplar, withdrawn=consents.list_withdrawn_consents(entries))
 
             step = request.validate_and_apply(exemplar, act, rulebook)
-            request.check_expected_revision(head.length)
+            request.check_expected_revision(chain_head.length)
             if isinstance(request, RecordConsent):
                 consents.check_consent_paper_is_new(step.entry, entries)
             if isinstance(request, WriteExemplar | PublishExemplar):
@@ -150,9 +152,9 @@ def _check_consent_form_not_published(session: Session, exemplar: Exemplar) -> N
     for attachments in session.scalars(select(EntryRow.attachments).filter_by(tag=consents.RECORDED)):
         consent_hashes.update(attachment.sha256 for attachment in attachments)
 
-    for paper in exemplar.method.papers:
-        if paper.sha256 in consent_hashes:
-            raise ConsentPaperShown(name=paper.name or paper.sha256)
+    for file in exemplar.method.papers:
+        if file.sha256 in consent_hashes:
+            raise ConsentPaperShown(name=file.name or file.sha256)
 
 
 def sync_exemplar_with_nomination(session: Session, step: Step[Nomination]) -> None:
@@ -187,8 +189,8 @@ def _update_exemplar_from_case(session: Session, case: Nomination, act: Act) -> 
         _save_exemplar_step(session, step, case.unit_id)
 
 
-def _read_case_state(session: Session, row_type: type[CaseRow | ExemplarRow], id_: str) -> Any:
-    return session.scalar(select(row_type.state).where(row_type.id == id_))
+def _read_case_state(session: Session, row_type: type[CaseRow | ExemplarRow], case_id: str) -> Any:
+    return session.scalar(select(row_type.state).where(row_type.id == case_id))
 
 
 def _read_exemplar_award(session: Session, case: Nomination) -> ExemplarAward:
@@ -197,8 +199,9 @@ def _read_exemplar_award(session: Session, case: Nomination) -> ExemplarAward:
 
 
 def _save_exemplar_step(session: Session, step: Step[Exemplar], unit_id: str) -> Receipt:
+    """Store the exemplar with its tasks, notices and audit entry, which is filed under ``unit_id``."""
     exemplar = step.state
-    head = lock_audit_chain(session, exemplar.chain)
+    chain_head = lock_audit_chain(session, exemplar.chain)
     session.merge(ExemplarRow(state=exemplar))
     replace_tasks(session, exemplar.chain, list_open_tasks(exemplar, step.entry.at))
     for notice in build_exemplar_notices(step):
@@ -207,7 +210,7 @@ def _save_exemplar_step(session: Session, step: Step[Exemplar], unit_id: str) ->
     if exemplar.stage is ExemplarStage.FORGOTTEN:
         erase_chain_data(session, exemplar.chain)
         session.execute(delete(FormDraftRow).where(FormDraftRow.place.contains(exemplar.id)))
-    return append_audit_entry(session, head, step.entry, AuditFilterKeys(unit_id=unit_id))
+    return append_audit_entry(session, chain_head, step.entry, AuditFilterKeys(unit_id=unit_id))
 
 
 def build_exemplar_notices(step: Step[Exemplar]) -> Iterator[Notice]:
@@ -241,19 +244,19 @@ def build_exemplar_notices(step: Step[Exemplar]) -> Iterator[Notice]:
         yield make_notice("uptake_confirmed", entry.facts["unit"])
 
 
-def build_unit_report_reminders(model: Exemplar, at: datetime) -> Iterator[Notice]:
+def build_unit_report_reminders(exemplar: Exemplar, at: datetime) -> Iterator[Notice]:
     """Yield a reminder, with a stable key, for each unit whose report is due soon."""
-    for unit_id in model.list_units_with_status(UptakeStanding.APPLYING):
-        uptake = model.uptakes[unit_id]
+    for unit_id in exemplar.list_units_with_status(UptakeStanding.APPLYING):
+        uptake = exemplar.uptakes[unit_id]
         if uptake.remind_at <= at:
-            key = f"{model.chain}:uptake_due:{unit_id}:{uptake.until}"
-            facts = {"title": model.title, "until": uptake.until.isoformat()}
+            key = f"{exemplar.chain}:uptake_due:{unit_id}:{uptake.until}"
+            params = {"title": exemplar.title, "until": uptake.until.isoformat()}
             yield Notice(
                 key=key,
                 role=Role.UNIT_OFFICER,
                 scope_id=unit_id,
-                subject=model.chain,
+                subject=exemplar.chain,
                 code="uptake_due",
                 at=at,
-                facts=facts,
+                facts=params,
             )

@@ -1,4 +1,8 @@
-"""Writes and undoes one batch of an import of earlier awards, with a fixed number of statements."""
+"""Writes and undoes one batch of an import of earlier awards, with a fixed number of statements.
+
+The stored word for a nominee's record is `subject`, and for a fact's status `standing`. One person can have several
+linked records.
+"""
 
 from collections import Counter, defaultdict
 from collections.abc import Collection, Iterator, Mapping, Sequence
@@ -37,8 +41,11 @@ from suyton.domain.invariants import Invariant, Violation
 from suyton.domain.record.fact_acts import FactStanding, RecordedFact
 from suyton.domain.record.record import get_fact_kind, get_fact_year
 
-_OVERLAP = TypeAdapter(Overlap)
-_UNDONE_IMPORTS = select("history_import:" + HistoryImportRow.id).where(
+_RECORD_CHAIN_PREFIX = "subject:"
+_OVERLAP_ADAPTER = TypeAdapter(Overlap)
+_IMPORT_CHAIN = "history_import:" + HistoryImportRow.id
+"""An import's chain in SQL, as the `source` of its facts and the `closed_by` of its closed years hold it."""
+_UNDONE_IMPORT_CHAINS = select(_IMPORT_CHAIN).where(
     HistoryImportRow.stage.in_([ImportStage.UNDOING, ImportStage.UNDONE])
 )
 
@@ -50,105 +57,126 @@ class BatchCounts:
     records_removed: int = 0
 
 
-def read_facts_not_undone(session: Session, subject_ids: Collection[str]) -> dict[str, list[RecordedFact]]:
+def read_facts_not_undone(session: Session, record_ids: Collection[str]) -> dict[str, list[RecordedFact]]:
     """Map each record's id to the facts on all of its person's records, leaving out facts from undone imports.
 
     Facts of every status are included.
     """
-    people = read_linked_records(session, subject_ids)
-    facts_by_record = read_facts_by_record(session, {*subject_ids, *people}, FactRow.source.not_in(_UNDONE_IMPORTS))
+    people_by_record_id = read_linked_records(session, record_ids)
+    stored_facts_by_record_id = read_facts_by_record(
+        session, {*record_ids, *people_by_record_id}, FactRow.source.not_in(_UNDONE_IMPORT_CHAINS)
+    )
 
-    facts_by_subject_id = {}
-    for subject_id in subject_ids:
-        record_ids = people[subject_id].ids if subject_id in people else [subject_id]
+    facts_by_record_id = {}
+    for record_id in record_ids:
+        person_record_ids = people_by_record_id[record_id].ids if record_id in people_by_record_id else [record_id]
         person_facts: list[RecordedFact] = []
-        for record_id in record_ids:
-            person_facts.extend(facts_by_record[record_id])
-        facts_by_subject_id[subject_id] = person_facts
-    return facts_by_subject_id
+        for person_record_id in person_record_ids:
+            person_facts.extend(stored_facts_by_record_id[person_record_id])
+        facts_by_record_id[record_id] = person_facts
+    return facts_by_record_id
 
 
 def write_batch(
-    session: Session, case: HistoryImport, batch: int, changes: Sequence[RecordChange], at: datetime
+    session: Session, history_import: HistoryImport, batch_number: int, changes: Sequence[RecordChange], at: datetime
 ) -> BatchCounts:
     """Add a batch's records, facts and closed years, except what others have added since it was planned."""
-    subject_ids = [change.subject.id for change in changes]
+    record_ids = [change.subject.id for change in changes]
     lock_people(session)
-    heads = lock_chain_heads(session, [change.subject.chain for change in changes])
-    stored_ids = set(session.scalars(select(SubjectRow.id).where(SubjectRow.id.in_(subject_ids))))
+    heads_by_chain = lock_chain_heads(session, [change.subject.chain for change in changes])
+    stored_ids = set(session.scalars(select(SubjectRow.id).where(SubjectRow.id.in_(record_ids))))
+    # A unit's own record has the unit's id, and does not count as created.
     created_ids = {change.subject.id for change in changes if change.subject.id != change.subject.unit_id} - stored_ids
-    facts_by_subject_id, new_fact_count = _choose_facts_to_add(changes, read_facts_not_undone(session, subject_ids))
+    facts_by_record_id, new_fact_count = _choose_facts_to_add(changes, read_facts_not_undone(session, record_ids))
 
-    _insert_subjects(session, changes, stored_ids)
-    _insert_closed_years(session, case, changes)
-    _insert_facts(session, case, facts_by_subject_id, at)
-    _link_records_to_import(session, case, batch, changes, created_ids)
+    _insert_records(session, changes, stored_ids)
+    _insert_closed_years(session, history_import, changes)
+    _insert_facts(session, history_import, facts_by_record_id, at)
+    _link_records_to_import(session, history_import, batch_number, changes, created_ids)
 
-    unit_by_subject = {
+    unit_ids_by_record_id = {
         change.subject.id: change.subject.unit_id
         for change in changes
         if change.facts or change.copies or change.closed_years
     }
-    fact_counts = {subject_id: len(facts) for subject_id, facts in facts_by_subject_id.items()}
-    _log_record_changes(session, case, ImportAct.ADD_TO_RECORD, heads, unit_by_subject, fact_counts, at)
+    fact_counts_by_record_id = {record_id: len(facts) for record_id, facts in facts_by_record_id.items()}
+    _log_record_changes(
+        session,
+        history_import,
+        ImportAct.ADD_TO_RECORD,
+        heads_by_chain,
+        unit_ids_by_record_id,
+        fact_counts_by_record_id,
+        at,
+    )
     return BatchCounts(facts_added=new_fact_count, records_created=len(created_ids))
 
 
 def _choose_facts_to_add(
-    changes: Sequence[RecordChange], recorded_facts: Mapping[str, Sequence[RecordedFact]]
+    changes: Sequence[RecordChange], recorded_facts_by_record_id: Mapping[str, Sequence[RecordedFact]]
 ) -> tuple[dict[str, list[ListedFact]], int]:
     """Return each record's new facts followed by its copies, and the number of new facts without the copies."""
-    facts_by_subject_id = {}
+    facts_by_record_id = {}
     for change in changes:
-        known_facts = KnownFacts(recorded_facts[change.subject.id])
-        facts_by_subject_id[change.subject.id] = list(known_facts.take_new_facts(change.facts))
-    new_fact_count = sum(map(len, facts_by_subject_id.values()))
+        known_facts = KnownFacts(recorded_facts_by_record_id[change.subject.id])
+        facts_by_record_id[change.subject.id] = list(known_facts.take_new_facts(change.facts))
+    new_fact_count = sum(map(len, facts_by_record_id.values()))
 
     for change in changes:
-        subject_id = change.subject.id
-        copies = list_copies((*change.facts, *change.copies), subject_id, recorded_facts[subject_id])
-        facts_by_subject_id[subject_id].extend(copies)
-    return facts_by_subject_id, new_fact_count
+        record_id = change.subject.id
+        copies = list_copies((*change.facts, *change.copies), record_id, recorded_facts_by_record_id[record_id])
+        facts_by_record_id[record_id].extend(copies)
+    return facts_by_record_id, new_fact_count
 
 
-def _insert_subjects(session: Session, changes: Sequence[RecordChange], stored_ids: Collection[str]) -> None:
+def _insert_records(session: Session, changes: Sequence[RecordChange], stored_ids: Collection[str]) -> None:
     rows = [
         dataclass_to_columns(change.subject, SubjectRow) for change in changes if change.subject.id not in stored_ids
     ]
     insert_missing_rows(session, SubjectRow, rows)
 
 
-def _insert_closed_years(session: Session, case: HistoryImport, changes: Sequence[RecordChange]) -> None:
+def _insert_closed_years(session: Session, history_import: HistoryImport, changes: Sequence[RecordChange]) -> None:
     rows: list[dict[str, object]] = []
     for change in changes:
         rows += [
-            {"subject_id": change.subject.id, "year": year, "closed_by": case.chain} for year in change.closed_years
+            {"subject_id": change.subject.id, "year": year, "closed_by": history_import.chain}
+            for year in change.closed_years
         ]
     insert_missing_rows(session, ClosedYearRow, rows)
 
 
 def _insert_facts(
-    session: Session, case: HistoryImport, facts_by_subject_id: Mapping[str, Sequence[ListedFact]], at: datetime
+    session: Session,
+    history_import: HistoryImport,
+    facts_by_record_id: Mapping[str, Sequence[ListedFact]],
+    at: datetime,
 ) -> None:
     rows = []
-    for subject_id, facts in facts_by_subject_id.items():
+    for record_id, facts in facts_by_record_id.items():
         for number, fact in enumerate(facts):
-            rows.append(_build_fact_columns(case, subject_id, number, fact, at))
+            rows.append(_build_fact_columns(history_import, record_id, number, fact, at))
     if rows:
         session.connection().execute(insert(FactRow), rows)
 
 
 def _link_records_to_import(
-    session: Session, case: HistoryImport, batch: int, changes: Sequence[RecordChange], created_ids: Collection[str]
+    session: Session,
+    history_import: HistoryImport,
+    batch_number: int,
+    changes: Sequence[RecordChange],
+    created_ids: Collection[str],
 ) -> None:
     rows = [
         {
-            "import_id": case.id,
-            "batch": batch,
+            "import_id": history_import.id,
+            "batch": batch_number,
             "subject_id": change.subject.id,
             "is_new": change.subject.id in created_ids,
             "namesake_id": change.namesake_id,
-            "overlap": _OVERLAP.dump_json(change.overlap, exclude_defaults=True).decode() if change.overlap else "",
+            "overlap": _OVERLAP_ADAPTER.dump_json(change.overlap, exclude_defaults=True).decode()
+            if change.overlap
+            else "",
         }
         for change in changes
     ]
@@ -157,82 +185,93 @@ def _link_records_to_import(
 
 
 def _build_fact_columns(
-    case: HistoryImport, subject_id: str, suffix: int | str, content: ListedFact, at: datetime
+    history_import: HistoryImport, record_id: str, id_suffix: int | str, content: ListedFact, at: datetime
 ) -> dict[str, object]:
     kind = get_fact_kind(content)
     return {
-        "id": f"{case.id}.{subject_id}.{suffix}",
-        "subject_id": subject_id,
+        "id": f"{history_import.id}.{record_id}.{id_suffix}",
+        "subject_id": record_id,
         "kind": kind,
         "year": get_fact_year(content),
-        "content": fact_content_to_json(replace(content, imported_from=case.file.sha256), kind),
+        "content": fact_content_to_json(replace(content, imported_from=history_import.file.sha256), kind),
         "standing": FactStanding.CONFIRMED,
-        "declared_by": case.started_by,
+        "declared_by": history_import.started_by,
         "declared_at": at,
-        "confirmed_by": case.started_by,
+        "confirmed_by": history_import.started_by,
         "evidence": "",
-        "source": case.chain,
+        "source": history_import.chain,
     }
 
 
-def undo_batch(session: Session, case: HistoryImport, batch: int, at: datetime) -> BatchCounts:
+def undo_batch(session: Session, history_import: HistoryImport, batch_number: int, at: datetime) -> BatchCounts:
     """Remove the facts that a batch added and reopen the years that it closed, unless another import has them too.
 
     A record that an import created is deleted if only undone imports refer to it.
     """
     lock_people(session)
-    subject_ids = session.scalars(select(ImportedRecordRow.subject_id).filter_by(import_id=case.id, batch=batch)).all()
-    people = read_linked_records(session, subject_ids)
+    record_ids = session.scalars(
+        select(ImportedRecordRow.subject_id).filter_by(import_id=history_import.id, batch=batch_number)
+    ).all()
+    people_by_record_id = read_linked_records(session, record_ids)
 
     # Another import may have skipped one of these facts as a duplicate, on any record of the same person.
-    overlaps = _read_skipped_duplicates(session, people)
+    skipped_duplicates = _read_skipped_duplicates(session, people_by_record_id)
     overlapped_ids: set[str] = set()
-    changed_ids = set(subject_ids)
-    for _, subject_id, _ in overlaps:
-        overlapped_ids.update(people[subject_id].ids)
-        changed_ids.add(subject_id)
+    changed_ids = set(record_ids)
+    for _, record_id, _ in skipped_duplicates:
+        overlapped_ids.update(people_by_record_id[record_id].ids)
+        changed_ids.add(record_id)
 
-    heads = lock_chain_heads(session, [f"subject:{subject_id}" for subject_id in changed_ids])
+    heads_by_chain = lock_chain_heads(session, [_RECORD_CHAIN_PREFIX + record_id for record_id in changed_ids])
     units_query = select(SubjectRow.id, SubjectRow.unit_id).where(SubjectRow.id.in_(changed_ids)).with_for_update()
-    unit_by_subject = dict(session.execute(units_query).all())
+    unit_ids_by_record_id = dict(session.execute(units_query).all())
 
-    facts_query = select(FactRow).filter_by(source=case.chain, standing=FactStanding.CONFIRMED)
-    removed_facts: defaultdict[str, list[RecordedFact]] = defaultdict(list)
-    for row in session.scalars(facts_query.where(FactRow.subject_id.in_(overlapped_ids.intersection(subject_ids)))):
-        for subject_id in people[row.subject_id].ids:
-            removed_facts[subject_id].append(build_fact_from_row(row))
+    facts_query = select(FactRow).filter_by(source=history_import.chain, standing=FactStanding.CONFIRMED)
+    removed_facts_by_record_id: defaultdict[str, list[RecordedFact]] = defaultdict(list)
+    for row in session.scalars(facts_query.where(FactRow.subject_id.in_(overlapped_ids.intersection(record_ids)))):
+        for record_id in people_by_record_id[row.subject_id].ids:
+            removed_facts_by_record_id[record_id].append(build_fact_from_row(row))
 
-    fact_counts = _strike_imported_facts(session, case, subject_ids)
+    fact_counts_by_record_id = _strike_imported_facts(session, history_import, record_ids)
     session.execute(
-        delete(ClosedYearRow).where(ClosedYearRow.subject_id.in_(subject_ids)).filter_by(closed_by=case.chain)
+        delete(ClosedYearRow).where(ClosedYearRow.subject_id.in_(record_ids)).filter_by(closed_by=history_import.chain)
     )
-    _restore_skipped_duplicates(session, case, batch, overlaps, removed_facts, at)
+    _restore_skipped_duplicates(
+        session, history_import, batch_number, skipped_duplicates, removed_facts_by_record_id, at
+    )
 
-    unused_ids = _find_unused_imported_records(session, subject_ids)
+    unused_ids = _find_unused_imported_records(session, record_ids)
     session.execute(delete(FactRow).where(FactRow.subject_id.in_(unused_ids)))
     session.execute(delete(SubjectRow).where(SubjectRow.id.in_(unused_ids)))
 
     # One person's records can be in two batches, and each batch needs a key of its own on their chains.
     _log_record_changes(
-        session, case, ImportAct.REMOVE_FROM_RECORD, heads, unit_by_subject, fact_counts, at, key_suffix=f":{batch}"
+        session,
+        history_import,
+        ImportAct.REMOVE_FROM_RECORD,
+        heads_by_chain,
+        unit_ids_by_record_id,
+        fact_counts_by_record_id,
+        at,
+        key_suffix=f":{batch_number}",
     )
     return BatchCounts(records_removed=len(unused_ids))
 
 
-def _strike_imported_facts(session: Session, case: HistoryImport, subject_ids: Collection[str]) -> Counter[str]:
+def _strike_imported_facts(
+    session: Session, history_import: HistoryImport, record_ids: Collection[str]
+) -> Counter[str]:
     """Strike the import's facts from these records, and count them by record."""
     statement = (
         update(FactRow)
-        .where(FactRow.subject_id.in_(subject_ids), FactRow.source == case.chain)
+        .where(FactRow.subject_id.in_(record_ids), FactRow.source == history_import.chain)
         .values(standing=FactStanding.STRUCK)
         .returning(FactRow.subject_id)
     )
     return Counter(session.connection().scalars(statement).all())
 
 
-def _read_skipped_duplicates(
-    session: Session, subject_ids: Collection[str]
-) -> list[tuple[HistoryImport, str, Overlap]]:
+def _read_skipped_duplicates(session: Session, record_ids: Collection[str]) -> list[tuple[HistoryImport, str, Overlap]]:
     """Read the facts and closed years of these records that imports skipped as duplicates, oldest first.
 
     Imports that were undone are left out.
@@ -240,27 +279,27 @@ def _read_skipped_duplicates(
     link_table = ImportedRecordRow
     imports_table = HistoryImportRow
     query = select(link_table.import_id, link_table.subject_id, link_table.overlap).where(
-        link_table.subject_id.in_(subject_ids),
+        link_table.subject_id.in_(record_ids),
         link_table.overlap != "",
         link_table.import_id == imports_table.id,
         imports_table.stage.in_([ImportStage.IMPORTING, ImportStage.IMPORTED]),
     )
     rows = session.execute(query.order_by(imports_table.started_at)).all()
 
-    states = session.scalars(select(imports_table.state).where(imports_table.id.in_({row.import_id for row in rows})))
-    imports_by_id = {case.id: case for case in states}
+    imports = session.scalars(select(imports_table.state).where(imports_table.id.in_({row.import_id for row in rows})))
+    imports_by_id = {history_import.id: history_import for history_import in imports}
     return [
-        (imports_by_id[import_id], subject_id, _OVERLAP.validate_json(overlap_json))
-        for import_id, subject_id, overlap_json in rows
+        (imports_by_id[import_id], record_id, _OVERLAP_ADAPTER.validate_json(overlap_json))
+        for import_id, record_id, overlap_json in rows
     ]
 
 
 def _restore_skipped_duplicates(
     session: Session,
     undone_import: HistoryImport,
-    batch: int,
-    overlaps: Sequence[tuple[HistoryImport, str, Overlap]],
-    removed_facts: Mapping[str, Sequence[RecordedFact]],
+    batch_number: int,
+    skipped_duplicates: Sequence[tuple[HistoryImport, str, Overlap]],
+    removed_facts_by_record_id: Mapping[str, Sequence[RecordedFact]],
     at: datetime,
 ) -> None:
     """Restore the removed facts and closed years that another import had skipped as duplicates.
@@ -268,29 +307,30 @@ def _restore_skipped_duplicates(
     Each is credited to the first import that skipped it. As in `write_batch`, a fact that the person still has from
     another source is stored as a copy.
     """
-    recorded_facts = read_facts_not_undone(session, {subject_id for _, subject_id, _ in overlaps})
+    recorded_facts_by_record_id = read_facts_not_undone(session, {record_id for _, record_id, _ in skipped_duplicates})
     fact_rows: list[dict[str, object]] = []
-    closing_chains: dict[tuple[str, int], str] = {}
+    closing_chains_by_record_and_year: dict[tuple[str, int], str] = {}
     fact_counts_by_import_id = Counter[str]()
 
-    for other_import, subject_id, overlap in overlaps:
-        facts_to_restore = list(filter(KnownFacts(removed_facts.get(subject_id, ())).includes, overlap.facts))
-        person_facts = recorded_facts[subject_id]
+    for other_import, record_id, overlap in skipped_duplicates:
+        removed_facts = KnownFacts(removed_facts_by_record_id.get(record_id, ()))
+        facts_to_restore = list(filter(removed_facts.includes, overlap.facts))
+        person_facts = recorded_facts_by_record_id[record_id]
         new_facts = list(KnownFacts(person_facts).take_new_facts(facts_to_restore))
         fact_counts_by_import_id[other_import.id] += len(new_facts)
-        for number, content in enumerate((*new_facts, *list_copies(facts_to_restore, subject_id, person_facts))):
+        for number, content in enumerate((*new_facts, *list_copies(facts_to_restore, record_id, person_facts))):
             fact_rows.append(
-                _build_fact_columns(other_import, subject_id, f"{undone_import.id}.{batch}.{number}", content, at)
+                _build_fact_columns(other_import, record_id, f"{undone_import.id}.{batch_number}.{number}", content, at)
             )
             person_facts.append(build_fact_from_row(FactRow(**fact_rows[-1])))
         for year in overlap.closed_years:
-            closing_chains.setdefault((subject_id, year), other_import.chain)
+            closing_chains_by_record_and_year.setdefault((record_id, year), other_import.chain)
 
     if fact_rows:
         session.connection().execute(insert(FactRow), fact_rows)
     year_rows = [
-        {"subject_id": subject_id, "year": year, "closed_by": chain}
-        for (subject_id, year), chain in closing_chains.items()
+        {"subject_id": record_id, "year": year, "closed_by": chain}
+        for (record_id, year), chain in closing_chains_by_record_and_year.items()
     ]
     insert_missing_rows(session, ClosedYearRow, year_rows)
 
@@ -299,23 +339,25 @@ def _restore_skipped_duplicates(
         session.connection().execute(import_update.values(facts_added=HistoryImportRow.facts_added + count))
 
 
-def _find_unused_imported_records(session: Session, subject_ids: Collection[str]) -> set[str]:
+def _find_unused_imported_records(session: Session, record_ids: Collection[str]) -> set[str]:
     """Find the records that an import created, and that no nomination, other act or other import has used since."""
     link_table = ImportedRecordRow
     creations_query = select(link_table.subject_id, HistoryImportRow.started_at).where(
-        link_table.subject_id.in_(subject_ids), link_table.is_new, link_table.import_id == HistoryImportRow.id
+        link_table.subject_id.in_(record_ids), link_table.is_new, link_table.import_id == HistoryImportRow.id
     )
     creation_rows = session.execute(creations_query).all()
     if not creation_rows:
         return set()
 
-    created_ids = {subject_id for subject_id, _ in creation_rows}
-    since = min(started_at for _, started_at in creation_rows)
-    nominee_id = NominationRow.state["subject_id"].as_string()
+    created_ids = {record_id for record_id, _ in creation_rows}
+    first_started_at = min(started_at for _, started_at in creation_rows)
+    record_id_column = NominationRow.state["subject_id"].as_string()
     usage_queries = (
-        select(nominee_id).where(NominationRow.stage_since >= since, nominee_id.in_(created_ids)),
-        select(func.substr(EntryRow.chain, len("subject:") + 1)).where(
-            EntryRow.chain.in_([f"subject:{subject_id}" for subject_id in created_ids]),
+        select(record_id_column).where(
+            NominationRow.stage_since >= first_started_at, record_id_column.in_(created_ids)
+        ),
+        select(func.substr(EntryRow.chain, len(_RECORD_CHAIN_PREFIX) + 1)).where(
+            EntryRow.chain.in_([_RECORD_CHAIN_PREFIX + record_id for record_id in created_ids]),
             EntryRow.tag.not_in(PER_RECORD_TAGS),
         ),
         select(SubjectRow.earlier_id).where(SubjectRow.earlier_id.in_(created_ids)),
@@ -327,31 +369,38 @@ def _find_unused_imported_records(session: Session, subject_ids: Collection[str]
 
 def _log_record_changes(
     session: Session,
-    case: HistoryImport,
+    history_import: HistoryImport,
     import_act: ImportAct,
-    heads: Mapping[str, ChainHead],
-    unit_by_subject: Mapping[str, str],
-    fact_counts: Mapping[str, int],
+    heads_by_chain: Mapping[str, ChainHead],
+    unit_ids_by_record_id: Mapping[str, str],
+    fact_counts_by_record_id: Mapping[str, int],
     at: datetime,
     key_suffix: str = "",
 ) -> None:
     """Append an entry about the import to the audit log of each changed record."""
-    import_entry = apply_import_act(case, import_act, build_system_import_act(case, import_act, at)).entry
+    act = build_system_import_act(history_import, import_act, at)
+    import_entry = apply_import_act(history_import, import_act, act).entry
     entries = []
-    for subject_id, unit_id in unit_by_subject.items():
-        facts = {"source": case.chain, "list_hash": case.file.sha256, "fact_count": str(fact_counts[subject_id])}
+    for record_id, unit_id in unit_ids_by_record_id.items():
+        details = {
+            "source": history_import.chain,
+            "list_hash": history_import.file.sha256,
+            "fact_count": str(fact_counts_by_record_id[record_id]),
+        }
         record_entry = replace(
-            import_entry, chain=f"subject:{subject_id}", key=import_entry.key + key_suffix, facts=facts
+            import_entry, chain=_RECORD_CHAIN_PREFIX + record_id, key=import_entry.key + key_suffix, facts=details
         )
         entries.append((record_entry, AuditFilterKeys(unit_id=unit_id)))
-    append_entry_to_each_chain(session, heads, entries)
+    append_entry_to_each_chain(session, heads_by_chain, entries)
 
 
 def find_import_violations(session: Session) -> Iterator[Violation]:
     """Yield a violation for each undone import that has left a fact or a closed year on a record."""
-    undone = select("history_import:" + HistoryImportRow.id).where(HistoryImportRow.stage == ImportStage.UNDONE)
-    facts = select(FactRow.source).where(FactRow.source.in_(undone), FactRow.standing != FactStanding.STRUCK)
-    years = select(ClosedYearRow.closed_by).where(ClosedYearRow.closed_by.in_(undone))
-    for chain in sorted(session.scalars(facts.union(years))):
+    undone_chains_query = select(_IMPORT_CHAIN).where(HistoryImportRow.stage == ImportStage.UNDONE)
+    facts_query = select(FactRow.source).where(
+        FactRow.source.in_(undone_chains_query), FactRow.standing != FactStanding.STRUCK
+    )
+    years_query = select(ClosedYearRow.closed_by).where(ClosedYearRow.closed_by.in_(undone_chains_query))
+    for chain in sorted(session.scalars(facts_query.union(years_query))):
         detail = "it was undone, and a record still has a fact or closed year from it"
         yield Violation(Invariant.ONE_SOURCE, chain, detail, remedies.REVIEW)

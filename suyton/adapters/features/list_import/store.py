@@ -11,12 +11,13 @@ from suyton.adapters.persistence.tables.history_imports import HistoryImportRow
 from suyton.adapters.persistence.transactions import Queries
 from suyton.domain.features.history_import.model import ImportStage
 
-MAX_SAVED = 1000
+MAX_SAVED_CORRECTIONS = 1000
 """The most headings, and the most answers for one field. Beyond it, earlier ones are dropped."""
 
-_HISTORY = "history:"
+_HISTORY_KIND_PREFIX = "history:"
 
 Texts = Mapping[str, str]
+"""Corrections: a field by column heading (`columns`), or a value by cell text (`answers`, which has one per field)."""
 
 
 class SpreadsheetMappings(Queries):
@@ -30,10 +31,10 @@ class SpreadsheetMappings(Queries):
 
     def save_import_corrections(self, kind: str, owner_id: str, columns: Texts, answers: Mapping[str, Texts]) -> None:
         """Add corrections to those that are saved, replacing any for the same heading or text."""
-        key = {"kind": kind, "owner_id": owner_id}
+        primary_key = {"kind": kind, "owner_id": owner_id}
         with self._transactions.open_write_session() as session:
-            insert_if_absent(session, SpreadsheetMappingRow, **key, columns={}, answers={})
-            row = session.scalars(select(SpreadsheetMappingRow).filter_by(**key).with_for_update()).one()
+            insert_if_absent(session, SpreadsheetMappingRow, **primary_key, columns={}, answers={})
+            row = session.scalars(select(SpreadsheetMappingRow).filter_by(**primary_key).with_for_update()).one()
             row.columns = _merge_keeping_newest(row.columns, columns)
             row.answers = _merge_answers(row.answers, answers)
 
@@ -41,7 +42,7 @@ class SpreadsheetMappings(Queries):
         self, import_id: str, unit_id: str, columns: Texts, answers: Mapping[str, Texts]
     ) -> None:
         """Save the corrections to a unit's spreadsheet of earlier awards. They apply until their import is undone."""
-        self.save_import_corrections(_HISTORY + unit_id, import_id, columns, answers)
+        self.save_import_corrections(_HISTORY_KIND_PREFIX + unit_id, import_id, columns, answers)
 
     def map_history_corrections(
         self, province_id: str, except_import_id: str = ""
@@ -50,7 +51,9 @@ class SpreadsheetMappings(Queries):
         query = (
             select(SpreadsheetMappingRow)
             .join(HistoryImportRow, HistoryImportRow.id == SpreadsheetMappingRow.owner_id)
-            .where(SpreadsheetMappingRow.kind.startswith(_HISTORY), HistoryImportRow.province_id == province_id)
+            .where(
+                SpreadsheetMappingRow.kind.startswith(_HISTORY_KIND_PREFIX), HistoryImportRow.province_id == province_id
+            )
             .where(HistoryImportRow.stage.in_((ImportStage.IMPORTING, ImportStage.IMPORTED)))
             .where(HistoryImportRow.id != except_import_id)
             .order_by(HistoryImportRow.started_at)
@@ -59,7 +62,7 @@ class SpreadsheetMappings(Queries):
         corrections_by_unit_id: dict[str, tuple[Texts, Mapping[str, Texts]]] = {}
         with self._transactions.open_read_session() as session:
             for row in session.scalars(query):
-                unit_id = row.kind.removeprefix(_HISTORY)
+                unit_id = row.kind.removeprefix(_HISTORY_KIND_PREFIX)
                 columns, answers = corrections_by_unit_id.get(unit_id, ({}, {}))
                 corrections_by_unit_id[unit_id] = (
                     _merge_keeping_newest(columns, row.columns),
@@ -68,9 +71,14 @@ class SpreadsheetMappings(Queries):
         return corrections_by_unit_id
 
 
-def _merge_answers(saved: Mapping[str, Texts], added: Mapping[str, Texts]) -> dict[str, dict[str, str]]:
-    return {name: _merge_keeping_newest(saved.get(name, {}), added.get(name, {})) for name in {**saved, **added}}
+def _merge_answers(
+    saved_corrections: Mapping[str, Texts], new_corrections: Mapping[str, Texts]
+) -> dict[str, dict[str, str]]:
+    return {
+        name: _merge_keeping_newest(saved_corrections.get(name, {}), new_corrections.get(name, {}))
+        for name in {**saved_corrections, **new_corrections}
+    }
 
 
-def _merge_keeping_newest(saved: Texts, added: Texts) -> dict[str, str]:
-    return dict(islice({**added, **saved, **added}.items(), MAX_SAVED))
+def _merge_keeping_newest(saved_corrections: Texts, new_corrections: Texts) -> dict[str, str]:
+    return dict(islice({**new_corrections, **saved_corrections, **new_corrections}.items(), MAX_SAVED_CORRECTIONS))

@@ -30,9 +30,9 @@ TIMEOUT_SECONDS = 20
 SOURCE = "dichvucong.gov.vn"
 """The inbox source of dossiers filed at the portal. Their event id is the portal's number."""
 
-NEW = "1"
-NOT_RECEIVED = "3"
-UNDER_WAY = "4"
+STATUS_NEW = "1"
+STATUS_NOT_RECEIVED = "3"
+STATUS_UNDER_WAY = "4"
 STATUSES: Mapping[NominationStage, str] = {
     **dict.fromkeys((NominationStage.IN_BLOC, NominationStage.AWAITING_UNIT_DECISION), "2"),
     NominationStage.RETURNED: "5",
@@ -48,10 +48,10 @@ STATUSES: Mapping[NominationStage, str] = {
 stopped, 9 done, 10 result given. The mapping is guessed; all other stages are under way.
 """
 
-LIST_FILED = "LayDanhSachHoSo"
+LIST_DOSSIERS_SERVICE = "LayDanhSachHoSo"
 """Guessed. In public code, new dossiers are pushed, with these fields, and never polled."""
 
-FETCH_PAPER = "getfile"
+FETCH_FILE_SERVICE = "getfile"
 """Guessed. In public code, files are fetched by their `DuongDan`, in base64, from a provincial adapter."""
 
 PERSON = "1"
@@ -62,20 +62,20 @@ Json = dict[str, Any]
 
 @dataclass(frozen=True)
 class PortalConfig:
-    address: str
-    sign_in: str
-    report: str
-    destination: str
-    unit: str
+    url: str
+    sign_in_path: str
+    service_path: str
+    destination_code: str
+    agency_code: str
     user: str
     password: str
     since: datetime
     """Dossiers proposed before this are not reported."""
-    procedures: Mapping[str, str]
+    procedure_codes_by_award_id: Mapping[str, str]
     """The national procedure code by award. Awards without one are not reported."""
-    units: Mapping[str, str]
+    unit_ids_by_filer: Mapping[str, str]
     """Our unit ids by the filer's portal number (`MaDoiTuong`). If empty, nothing is fetched."""
-    papers: Mapping[str, str]
+    file_kinds_by_part: Mapping[str, str]
     """Our kinds of paper by the national code of a dossier's part."""
     public_url: str
     """The base URL of the links to our papers that the portal shows."""
@@ -93,17 +93,17 @@ class PortalConfig:
             root.raise_invalid_key("password_file", f"{password_file} is not there", "a readable file")
 
         config = cls(
-            address=root.get_text("address").rstrip("/"),
-            sign_in=root.get_text("sign_in"),
-            report=root.get_text("report"),
-            destination=root.get_text("destination", ""),
-            unit=root.get_text("unit"),
+            url=root.get_text("address").rstrip("/"),
+            sign_in_path=root.get_text("sign_in"),
+            service_path=root.get_text("report"),
+            destination_code=root.get_text("destination", ""),
+            agency_code=root.get_text("unit"),
             user=root.get_text("user"),
             password=password_file.read_text("utf-8").strip(),
             since=start_of_day(root.get_date("since")),
-            procedures=_read_text_mapping(root.get_table("procedures")),
-            units=_read_text_mapping(root.get_table("units")) if root.has_key("units") else {},
-            papers=_read_text_mapping(root.get_table("papers")) if root.has_key("papers") else {},
+            procedure_codes_by_award_id=_read_text_mapping(root.get_table("procedures")),
+            unit_ids_by_filer=_read_text_mapping(root.get_table("units")) if root.has_key("units") else {},
+            file_kinds_by_part=_read_text_mapping(root.get_table("papers")) if root.has_key("papers") else {},
             public_url=public_url,
         )
         root.check_all_keys_read()
@@ -114,7 +114,7 @@ def _read_text_mapping(section: Section) -> Mapping[str, str]:
     return {name: section.get_text(name) for name in section.list_keys()}
 
 
-CoercedText = Annotated[str, BeforeValidator(lambda given: "" if given is None else str(given))]
+CoercedText = Annotated[str, BeforeValidator(lambda value: "" if value is None else str(value))]
 
 
 class FiledPaper(BaseModel):
@@ -148,18 +148,18 @@ class FiledDossier(BaseModel):
 class PortalSession:
     """A signed-in HTTP session with the National Public Service Portal; any failure raises PortalUnavailable."""
 
-    def __init__(self, access: PortalConfig) -> None:
-        self.access = access
+    def __init__(self, config: PortalConfig) -> None:
+        self.config = config
         try:
             self._http = httpx.Client(
-                base_url=access.address, headers={"dstcode": access.destination}, timeout=TIMEOUT_SECONDS
+                base_url=config.url, headers={"dstcode": config.destination_code}, timeout=TIMEOUT_SECONDS
             )
         except httpx.InvalidURL:  # its message may quote a part of a password
             raise PortalUnavailable("the portal's or the proxy's URL is not valid") from None
 
-        credentials = {"username": access.user, "password": access.password}
+        credentials = {"username": config.user, "password": config.password}
         try:
-            self._session = self._post_json(access.sign_in, credentials).get("session")
+            self._session_token = self._post_json(config.sign_in_path, credentials).get("session")
         except PortalUnavailable:
             self.close()
             raise
@@ -167,42 +167,43 @@ class PortalSession:
     def close(self) -> None:
         self._http.close()
 
-    def report_dossier_status(self, case: Nomination, proposed: SealedEntry, stage_change: Entry) -> None:
+    def report_dossier_status(self, case: Nomination, proposal: SealedEntry, stage_change: Entry) -> None:
         """Report a dossier's status, the act that changed it and the office that acted.
 
         Officials' names and reasons are not sent. Papers are sent as URLs behind our own permission
         check; that the portal accepts URLs is guessed.
         """
-        proposed_at = proposed.entry.at.astimezone(HANOI)
-        generated_number = f"{self.access.unit}-{proposed_at:%y%m%d}-{int(proposed.hash[:8], 16):010}"  # a guessed form
-        number = find_portal_number(proposed.entry) or generated_number
+        proposed_at = proposal.entry.at.astimezone(HANOI)
+        serial = int(proposal.hash[:8], 16)
+        generated_number = f"{self.config.agency_code}-{proposed_at:%y%m%d}-{serial:010}"  # a guessed form
+        number = find_portal_number(proposal.entry) or generated_number
 
         is_person = case.subject_kind in {SubjectKind.INDIVIDUAL, SubjectKind.HOUSEHOLD}
         dossier = {
             "MaHoSo": number,
-            "MaTTHC": self.access.procedures[case.award_id],
+            "MaTTHC": self.config.procedure_codes_by_award_id[case.award_id],
             "ChuHoSo": case.subject_name or case.unit_name,
             "LoaiDoiTuong": PERSON if is_person else ORGANISATION,
             "NgayTiepNhan": _format_portal_time(case.received_at or case.proposed_at),
             "NgayHenTra": _format_portal_time(case.due_at),
             "NgayTra": _format_portal_time(case.decided_at),
-            "TrangThaiHoSo": STATUSES.get(case.stage, UNDER_WAY),
+            "TrangThaiHoSo": STATUSES.get(case.stage, STATUS_UNDER_WAY),
             "HinhThuc": "0",
             "DonViXuLy": _translate_to_vietnamese("role", Role.STANDING_OFFICER),
             "TaiLieuNop": [
                 {
-                    "TepDinhKemId": paper.sha256,
-                    "TenTepDinhKem": paper.name,
+                    "TepDinhKemId": file.sha256,
+                    "TenTepDinhKem": file.name,
                     "IsDeleted": "False",
-                    "MaThanhPhanHoSo": paper.kind,
-                    "DuongDanTaiTepTin": f"{self.access.public_url}/papers/{paper.sha256}",
+                    "MaThanhPhanHoSo": file.kind,
+                    "DuongDanTaiTepTin": f"{self.config.public_url}/papers/{file.sha256}",
                 }
-                for paper in case.dossier
+                for file in case.dossier
             ],
         }
 
         is_registered = bool(self._call_service("TraCuuHoSo", MaHoSo=number).get("result"))
-        status = STATUSES.get(NominationStage(stage_change.stage_to), UNDER_WAY)
+        status = STATUSES.get(NominationStage(stage_change.stage_to), STATUS_UNDER_WAY)
         self._send_progress(
             dossier,
             is_registered,
@@ -212,27 +213,36 @@ class PortalSession:
             status,
         )
 
-    def report_dossier_refused(self, filed: FiledDossier, reason: str) -> None:
-        dossier = filed.model_dump(by_alias=True) | {"TrangThaiHoSo": NOT_RECEIVED}
-        self._send_progress(dossier, True, Role.STANDING_OFFICER, datetime.now(UTC), reason, NOT_RECEIVED)
+    def report_dossier_refused(self, filed_dossier: FiledDossier, reason: str) -> None:
+        dossier = filed_dossier.model_dump(by_alias=True) | {"TrangThaiHoSo": STATUS_NOT_RECEIVED}
+        self._send_progress(
+            dossier,
+            is_registered=True,
+            role=Role.STANDING_OFFICER,
+            at=datetime.now(UTC),
+            description=reason,
+            status=STATUS_NOT_RECEIVED,
+        )
 
     def list_filed_dossiers(self, procedure: str) -> Mapping[str, Json]:
-        dossiers = self._call_service(LIST_FILED, MaTTHC=procedure, TrangThaiHoSo=NEW).get("result") or []
+        dossiers = (
+            self._call_service(LIST_DOSSIERS_SERVICE, MaTTHC=procedure, TrangThaiHoSo=STATUS_NEW).get("result") or []
+        )
         if not isinstance(dossiers, list) or not all(isinstance(dossier, dict) for dossier in dossiers):
-            raise PortalUnavailable(f"{LIST_FILED}: no list")
+            raise PortalUnavailable(f"{LIST_DOSSIERS_SERVICE}: no list")
         return {str(dossier.get("MaHoSo")): dossier for dossier in dossiers}
 
-    def download_dossier_files(self, filed: FiledDossier) -> Iterator[tuple[str, str, bytes]]:
+    def download_dossier_files(self, filed_dossier: FiledDossier) -> Iterator[tuple[str, str, bytes]]:
         """Yield each file's name, our kind of paper, and its content."""
-        for paper in filed.papers:
-            if paper.is_deleted == "True":
+        for file in filed_dossier.papers:
+            if file.is_deleted == "True":
                 continue
             try:
-                base64_content = self._call_service(FETCH_PAPER, DuongDan=paper.path)["result"]
+                base64_content = self._call_service(FETCH_FILE_SERVICE, DuongDan=file.path)["result"]
                 content = b64decode(base64_content, validate=True)
             except (KeyError, TypeError, ValueError) as error:
-                raise PortalUnavailable(f"{FETCH_PAPER}: {paper.name}: {type(error).__name__}") from error
-            yield paper.name, self.access.papers.get(paper.part, paper.part or "other"), content
+                raise PortalUnavailable(f"{FETCH_FILE_SERVICE}: {file.name}: {type(error).__name__}") from error
+            yield file.name, self.config.file_kinds_by_part.get(file.part, file.part or "other"), content
 
     def _send_progress(
         self, dossier: Json, is_registered: bool, role: str, at: datetime, description: str, status: str
@@ -249,26 +259,27 @@ class PortalSession:
         self._call_service("CapNhatTienDoHoSoMC", data=[progress])
 
     def _call_service(self, service: str, /, **params: Any) -> Json:
-        envelope = {"session": self._session, "madonvi": self.access.unit, "service": service}
-        return self._post_json(self.access.report, envelope | params)
+        envelope = {"session": self._session_token, "madonvi": self.config.agency_code, "service": service}
+        return self._post_json(self.config.service_path, envelope | params)
 
     def _post_json(self, path: str, body: Json) -> Json:
         service = body.get("service", "sign-in")
         try:
-            answer: Json = self._http.post(path, json=body).raise_for_status().json()
-            error_code = int(answer.get("error_code") or 0)
+            response: Json = self._http.post(path, json=body).raise_for_status().json()
+            error_code = int(response.get("error_code") or 0)
         except httpx.HTTPStatusError as error:
             raise PortalUnavailable(f"{service}: HTTP {error.response.status_code}") from None  # it quotes the URL
         except (httpx.HTTPError, ValueError, TypeError, AttributeError) as error:
             raise PortalUnavailable(f"{service}: {type(error).__name__}") from error
         if error_code:
             raise PortalUnavailable(f"{service}: error_code {error_code}")
-        return answer
+        return response
 
 
-def find_portal_number(proposed: Entry) -> str:
+def find_portal_number(proposal: Entry) -> str:
     """Return the dossier's number at the portal, or an empty string if it was not filed there."""
-    source, _, number = proposed.key.partition(":")[2].partition(" ")
+    _, _, source_and_number = proposal.key.partition(":")
+    source, _, number = source_and_number.partition(" ")
     return number if source == SOURCE else ""
 
 

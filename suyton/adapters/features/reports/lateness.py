@@ -93,9 +93,10 @@ def find_missed_deadlines(session: Session, scope: SearchScope) -> Iterator[Audi
     tasks_by_deadline: dict[tuple[str, datetime], list[Task]] = {deadline: [] for deadline in spans_by_deadline}
     for task in starmap(Task, session.execute(tasks_query.order_by(TaskRow.id))):
         due_at = task.until or period_end
-        tasks_by_deadline.setdefault((task.subject, due_at), []).append(task)
+        chain = task.subject
+        tasks_by_deadline.setdefault((chain, due_at), []).append(task)
 
-    today = _to_day(scope.now)
+    today = to_local_date(scope.now)
     for (chain, due_at), open_tasks in tasks_by_deadline.items():
         span = spans_by_deadline.get((chain, due_at))
         delay_end_day = span.until if span and not open_tasks else None
@@ -118,7 +119,7 @@ def _map_overdue_spans(
     session: Session, scope: SearchScope, period_end: datetime
 ) -> dict[tuple[str, datetime], _DeadlineSpan]:
     """Map the audit chain and due time of each missed deadline to its last span."""
-    spans = [*_read_nomination_spans(session, scope, period_end), *_read_list_spans(session, scope)]
+    spans = [*_read_nomination_spans(session, scope, period_end), *_read_decision_and_round_spans(session, scope)]
     spans.sort(key=lambda span: span.until)
     last_spans = {(span.chain, span.due_at): span for span in spans if span.due_at < period_end}
     spans_in_period = [span for span in last_spans.values() if span.until >= scope.since.date()]
@@ -150,7 +151,7 @@ _DEADLINE_FIELD_BY_STAGE = {
 """The stages of rounds and decisions that have a deadline, and the field of the state that holds it."""
 
 
-def _read_list_spans(session: Session, scope: SearchScope) -> Iterator[_DeadlineSpan]:
+def _read_decision_and_round_spans(session: Session, scope: SearchScope) -> Iterator[_DeadlineSpan]:
     """Yield, for each stored state of a decision or round, its deadline and the day until which the state lasted."""
     table = CaseSnapshotRow
     field_names = ("stage", "scores_due_at", "due_at")
@@ -172,8 +173,8 @@ def _read_list_spans(session: Session, scope: SearchScope) -> Iterator[_Deadline
 
 def _select_overdue_spans(session: Session, spans: Iterable[_DeadlineSpan]) -> list[_DeadlineSpan]:
     """Keep the spans whose deadline was missed. On the due day, any act up to the due time counts as in time."""
-    due_spans = [span for span in spans if span.until >= _to_day(span.due_at)]
-    chains_ended_on_due_day = {span.chain for span in due_spans if span.until == _to_day(span.due_at)}
+    due_spans = [span for span in spans if span.until >= to_local_date(span.due_at)]
+    chains_ended_on_due_day = {span.chain for span in due_spans if span.until == to_local_date(span.due_at)}
 
     act_times_by_chain = defaultdict(list)
     query = select(EntryRow.chain, EntryRow.at).where(EntryRow.chain.in_(chains_ended_on_due_day))
@@ -182,11 +183,9 @@ def _select_overdue_spans(session: Session, spans: Iterable[_DeadlineSpan]) -> l
 
     overdue_spans = []
     for span in due_spans:
-        was_in_time = any(_to_day(at) == span.until and at <= span.due_at for at in act_times_by_chain[span.chain])
+        was_in_time = any(
+            to_local_date(at) == span.until and at <= span.due_at for at in act_times_by_chain[span.chain]
+        )
         if not was_in_time:
             overdue_spans.append(span)
     return overdue_spans
-
-
-def _to_day(at: datetime) -> date:
-    return to_local_date(at)

@@ -16,20 +16,22 @@ from suyton.domain.rules.leniency import LegalProcedures, list_leniencies
 def find_lenient_cases(session: Session, scope: SearchScope, laws: LegalProcedures) -> Iterator[AuditException]:
     """Yield an exception for each nomination of the period and each leniency of the rules that it follows."""
     table = NominationRow
-    chain = literal("nomination:").concat(NominationRow.id)
+    chain_column = literal("nomination:").concat(NominationRow.id)
     period_conditions = (table.proposed_at >= scope.since, table.proposed_at < scope.before)
 
-    for edition, sha256 in session.execute(
+    for edition_id, rules_hash in session.execute(
         select(table.pack_id, table.pack_sha256).where(*period_conditions).distinct()
     ).all():
-        rulebook = find_archived_rulebook(session, edition, sha256)
+        rulebook = find_archived_rulebook(session, edition_id, rules_hash)
         for leniency in list_leniencies([rulebook] if rulebook else [], laws):
             cases_query = select(table.state, table.proposed_at).filter_by(
-                pack_id=edition, pack_sha256=sha256, award_id=leniency.award_id
+                pack_id=edition_id, pack_sha256=rules_hash, award_id=leniency.award_id
             )
-            for case, at in session.execute(cases_query.where(*period_conditions, scope.match_chain(chain))):
+            for case, proposed_at in session.execute(
+                cases_query.where(*period_conditions, scope.match_chain(chain_column))
+            ):
                 applies_to_all_routes = leniency.route == ()
                 if applies_to_all_routes or leniency.route == case.route:
                     source = ExceptionSource(leniency.kind)
                     details = {"legal_basis": leniency.source}
-                    yield AuditException(ExceptionKind.SKIPPED, source, at, case.chain, details=details)
+                    yield AuditException(ExceptionKind.SKIPPED, source, proposed_at, case.chain, details=details)

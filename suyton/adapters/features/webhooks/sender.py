@@ -36,17 +36,17 @@ EVENTS_PER_BATCH = 50
 GONE = "410"
 """The HTTP status by which a receiver unsubscribes."""
 
-_JSON = TypeAdapter(Event)
+_EVENT_ADAPTER = TypeAdapter(Event)
 
 
-KeyedT = TypeVar("KeyedT", bound=Subscribe | ChangeKey)
+KeyRequestT = TypeVar("KeyRequestT", bound=Subscribe | ChangeKey)
 
 
-def add_new_webhook_key_pair(request: KeyedT, secret_cipher: Secrets) -> KeyedT:
+def add_new_webhook_key_pair(request: KeyRequestT, secret_cipher: Secrets) -> KeyRequestT:
     """Return the request with a new Ed25519 key pair, the private key encrypted."""
     signing_key = f"{_PRIVATE_KEY_PREFIX}{base64.b64encode(secrets.token_bytes(32)).decode()}"
-    public = WebhookAsymmetricSigner(signing_key).public_key()
-    return replace(request, fresh_key=public, signing_key=secret_cipher.encrypt(signing_key))
+    public_key = WebhookAsymmetricSigner(signing_key).public_key()
+    return replace(request, fresh_key=public_key, signing_key=secret_cipher.encrypt(signing_key))
 
 
 _PRIVATE_KEY_PREFIX = "whsk_"
@@ -79,25 +79,26 @@ def _decrypt_signing_keys(receiver: Receiver, secret_cipher: Secrets, at: dateti
 
     The receiver then rejects the messages, and an administrator rotates the key.
     """
-    for name in receiver.subscription.list_valid_keys(at):
+    for public_key in receiver.subscription.list_valid_keys(at):
         with suppress(PayloadUnreadable):
-            yield secret_cipher.decrypt(receiver.signing_keys.get(name, name))
+            # An older subscription lists the private key itself, and has no entry for it.
+            yield secret_cipher.decrypt(receiver.signing_keys.get(public_key, public_key))
 
 
 class HttpWebhookSender:
     def __init__(
         self, database: Database, public_url: str, http_sender: PublicSender, secret_cipher: Secrets | None = None
     ) -> None:
-        self._order = database.audit_order
+        self._audit_order = database.audit_order
         self._queries = database.case_queries
         self._subscriptions = database.subscriptions
-        self._at = public_url
-        self._outside = http_sender
+        self._public_url = public_url
+        self._http_sender = http_sender
         self._secret_cipher = secret_cipher or Secrets()
 
     @classmethod
     def from_settings(cls, settings: Settings, database: Database) -> Self:
-        http_sender = PublicSender(inside=settings.webhooks_inside)
+        http_sender = PublicSender(allows_private_network=settings.webhooks_inside)
         secret_cipher = Secrets(read_payload_keys(settings))
         return cls(database, settings.public_url, http_sender, secret_cipher)
 
@@ -117,10 +118,10 @@ class HttpWebhookSender:
         )
         has_delivered = False
         for unsent_entry in due_retries:
-            answer = await self._deliver_and_record(receiver, unsent_entry)
-            if stop_reason := _find_reason_to_stop_sending(answer):
+            result = await self._deliver_and_record(receiver, unsent_entry)
+            if stop_reason := _find_reason_to_stop_sending(result):
                 return stop_reason
-            has_delivered |= answer.is_accepted
+            has_delivered |= result.is_accepted
         if receiver.subscription.stage is SubscriptionStage.UNPROVED:
             return SendResult.SOME if due_retries else SendResult.NOTHING
 
@@ -130,11 +131,11 @@ class HttpWebhookSender:
                 now = datetime.now(UTC)
                 await run_in_threadpool(self._subscriptions.queue_behind_failed_event, subscription_id, entry, now)
                 continue
-            answer = await self._deliver_and_record(receiver, entry)
-            if stop_reason := _find_reason_to_stop_sending(answer):
+            result = await self._deliver_and_record(receiver, entry)
+            if stop_reason := _find_reason_to_stop_sending(result):
                 return stop_reason
-            has_delivered |= answer.is_accepted
-            if not answer.is_accepted:
+            has_delivered |= result.is_accepted
+            if not result.is_accepted:
                 blocked_chains.add(entry.chain)
 
         await run_in_threadpool(self._subscriptions.advance_log_position, subscription_id, new_events.end_position)
@@ -144,11 +145,13 @@ class HttpWebhookSender:
 
     async def _retry_early(self, receiver: Receiver) -> SendResult:
         """Send what a receiver missed while it was unavailable. Stop at a failure, so as not to flood it."""
-        waiting = await run_in_threadpool(self._subscriptions.list_events_awaiting_receiver, receiver.subscription.id)
-        for unsent in waiting:
-            answer = await self._deliver_and_record(receiver, unsent)
-            if not answer.is_accepted:
-                return _find_reason_to_stop_sending(answer) or SendResult.SOME
+        waiting_entries = await run_in_threadpool(
+            self._subscriptions.list_events_awaiting_receiver, receiver.subscription.id
+        )
+        for unsent_entry in waiting_entries:
+            result = await self._deliver_and_record(receiver, unsent_entry)
+            if not result.is_accepted:
+                return _find_reason_to_stop_sending(result) or SendResult.SOME
         return SendResult.SOME
 
     def _load_active_receiver(self, subscription_id: str) -> Receiver | None:
@@ -161,10 +164,12 @@ class HttpWebhookSender:
             return None
 
         reencrypted_keys: dict[str, str] = {}
-        for name, encrypted_key in receiver.signing_keys.items():
+        for public_key, encrypted_key in receiver.signing_keys.items():
             if not self._secret_cipher.uses_current_key(encrypted_key):
                 with suppress(PayloadUnreadable):
-                    reencrypted_keys[name] = self._secret_cipher.encrypt(self._secret_cipher.decrypt(encrypted_key))
+                    reencrypted_keys[public_key] = self._secret_cipher.encrypt(
+                        self._secret_cipher.decrypt(encrypted_key)
+                    )
         if reencrypted_keys:
             self._subscriptions.store_reencrypted_keys(subscription_id, reencrypted_keys)
         return replace(receiver, signing_keys={**receiver.signing_keys, **reencrypted_keys})
@@ -173,49 +178,52 @@ class HttpWebhookSender:
         """Return the receiver's next events, and the audit chains with undelivered events."""
         subscription = receiver.subscription
         position = receiver.reached
-        if position >= self._order.get_last_public_position():  # fast path: polled every second
+        if position >= self._audit_order.get_last_public_position():  # fast path: polled every second
             return OrderedEntries((), position), set()
 
-        undelivered_counts = self._subscriptions.count_undelivered(subscription.id)
-        if sum(undelivered_counts.values()) >= MAX_UNSENT:
-            return OrderedEntries((), position), set(undelivered_counts)
+        undelivered_counts_by_chain = self._subscriptions.count_undelivered(subscription.id)
+        if sum(undelivered_counts_by_chain.values()) >= MAX_UNSENT:
+            return OrderedEntries((), position), set(undelivered_counts_by_chain)
 
         visibility = self._queries.get_provincial_staff_visibility(subscription.province_id)
         excluded_tags = () if subscription.types else PER_RECORD_TAGS
         filters = HistoryFilter(visible_to=visibility, tags=subscription.types, except_tags=excluded_tags)
-        return self._order.list_visible_entries_after(position, filters, EVENTS_PER_BATCH), set(undelivered_counts)
+        return self._audit_order.list_visible_entries_after(position, filters, EVENTS_PER_BATCH), set(
+            undelivered_counts_by_chain
+        )
 
     async def _deliver_and_record(self, receiver: Receiver, entry: OrderedEntry) -> DeliveryResult:
         """Send an event, or the challenge that verifies a new receiver, and record the receiver's answer."""
         subscription_id = receiver.subscription.id
-        is_challenge = entry.place == 0
+        position = entry.place
+        is_challenge = position == 0  # no real event has this position
         now = datetime.now(UTC)
-        answer = await (self._send_challenge(receiver, entry) if is_challenge else self._post_event(receiver, entry))
+        result = await (self._send_challenge(receiver, entry) if is_challenge else self._post_event(receiver, entry))
 
-        if answer.status == GONE:
+        if result.status == GONE:
             await run_in_threadpool(
                 self._subscriptions.record_receiver_answer, subscription_id, SubscriptionAct.LEAVE, now
             )
-        elif not answer.is_accepted:
+        elif not result.is_accepted:
             now = datetime.now(UTC)
-            retry_after = answer.parse_retry_after(now)
+            retry_after = result.parse_retry_after(now)
             await run_in_threadpool(
-                self._subscriptions.record_failed_delivery, subscription_id, entry, answer.status, now, retry_after
+                self._subscriptions.record_failed_delivery, subscription_id, entry, result.status, now, retry_after
             )
         elif is_challenge:
             await run_in_threadpool(
                 self._subscriptions.record_receiver_answer, subscription_id, SubscriptionAct.PROVE, now
             )
         else:
-            await run_in_threadpool(self._subscriptions.record_delivery, subscription_id, entry.place)
-        return answer
+            await run_in_threadpool(self._subscriptions.record_delivery, subscription_id, position)
+        return result
 
     async def _post_event(
         self, receiver: Receiver, entry: OrderedEntry, extra_headers: Mapping[str, str] | None = None
     ) -> DeliveryResult:
         subscription = receiver.subscription
-        (event,) = await run_in_threadpool(self._order.build_events, [entry], self._at)
-        body = _JSON.dump_json(event)
+        (event,) = await run_in_threadpool(self._audit_order.build_events, [entry], self._public_url)
+        body = _EVENT_ADAPTER.dump_json(event)
         event_id = f"event-{entry.place}"
         now = datetime.now(UTC)
 
@@ -230,16 +238,16 @@ class HttpWebhookSender:
             "webhook-timestamp": str(int(now.timestamp())),
             "webhook-signature": " ".join(signatures),
         }
-        return await self._outside.post_request(subscription.address, headers | dict(extra_headers or {}), body)
+        return await self._http_sender.post_request(subscription.address, headers | dict(extra_headers or {}), body)
 
     async def _send_challenge(self, receiver: Receiver, entry: OrderedEntry) -> DeliveryResult:
         """Send a challenge, and verify that the endpoint answers it with the subscription's key."""
         challenge = base64.b64encode(secrets.token_bytes(32)).decode()
-        answer = await self._post_event(receiver, entry, {"webhook-challenge": challenge})
-        if not answer.is_accepted:
-            return answer
+        result = await self._post_event(receiver, entry, {"webhook-challenge": challenge})
+        if not result.is_accepted:
+            return result
 
-        challenge_response = answer.headers.get("webhook-challenge-response", "")
+        challenge_response = result.headers.get("webhook-challenge-response", "")
         now = datetime.now(UTC)
         subscription = receiver.subscription
         verifiers: tuple[WebhookAsymmetric | Webhook, ...] = (
@@ -249,11 +257,11 @@ class HttpWebhookSender:
         for verifier in verifiers:
             with suppress(WebhookVerificationError):
                 verifier.verify_endpoint_verification_response(challenge, challenge_response)
-                return answer
+                return result
         return DeliveryResult("unproved")
 
 
-def _find_reason_to_stop_sending(answer: DeliveryResult) -> SendResult | None:
-    if answer.status == GONE:
+def _find_reason_to_stop_sending(result: DeliveryResult) -> SendResult | None:
+    if result.status == GONE:
         return SendResult.OVER
-    return SendResult.NOTHING if answer.parse_retry_after(datetime.now(UTC)) else None
+    return SendResult.NOTHING if result.parse_retry_after(datetime.now(UTC)) else None

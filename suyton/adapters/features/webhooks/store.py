@@ -70,6 +70,7 @@ class Receiver:
     signing_keys: Mapping[str, str]
     """The encrypted private signing keys, by public key."""
     rests_until: datetime | None
+    """The end of the pause that the receiver asked for with `Retry-After`."""
 
 
 class Subscriptions(Queries):
@@ -94,11 +95,11 @@ class Subscriptions(Queries):
         table = SubscriptionRow
         query = select(table.state, table.reached, table.signing_keys, table.rests_until)
         with self._transactions.open_read_session() as session:
-            values = session.execute(query.where(table.id == subscription_id)).one_or_none()
-            return Receiver(*require_found(values, "subscription", subscription_id))
+            state_row = session.execute(query.where(table.id == subscription_id)).one_or_none()
+            return Receiver(*require_found(state_row, "subscription", subscription_id))
 
     def apply_request(
-        self, case: Subscription, request: OnSubscription, key: str, at: datetime, rules: Rulebook
+        self, case: Subscription, request: OnSubscription, key: str, at: datetime, rulebook: Rulebook
     ) -> Receipt:
         """Apply an act to the stored subscription, or to ``case`` if the act creates it."""
         request = request.with_input_hash()
@@ -106,19 +107,20 @@ class Subscriptions(Queries):
         (tag,) = request.possible_audit_tags
 
         with self._transactions.open_write_session() as session:
-            head = lock_audit_chain(session, case.chain)
+            chain_head = lock_audit_chain(session, case.chain)
             if receipt := find_receipt_by_key(session, case.chain, tag, act):
                 return receipt
 
             row = session.get(SubscriptionRow, case.id, with_for_update=True)
-            step = request.validate_and_apply(row.state if row else case, act, rules)
-            request.check_expected_revision(head.length)
+            step = request.validate_and_apply(row.state if row else case, act, rulebook)
+            request.check_expected_revision(chain_head.length)
 
             if row is None:
                 # The receiver gets only future events. Earlier ones are in the feed.
                 last_position = session.scalar(LAST_POSITION) or 0
                 public_position = PublicPositions.load_from_database(session).to_public_position(last_position)
                 row = SubscriptionRow(state=step.state, reached=public_position, signing_keys={})
+                # Position 0 stands for the challenge that verifies a new receiver.
                 challenge = Unsent(place=0, tag=tag, at=at, chain=case.chain, due_at=at)
                 session.add_all((row, UnsentEventRow(subscription_id=case.id, **vars(challenge))))
             row.state = step.state
@@ -126,7 +128,9 @@ class Subscriptions(Queries):
             if isinstance(request, Subscribe | ChangeKey):
                 valid_keys = step.state.list_valid_keys(at)
                 valid_signing_keys = {
-                    name: encrypted_key for name, encrypted_key in row.signing_keys.items() if name in valid_keys
+                    public_key: encrypted_key
+                    for public_key, encrypted_key in row.signing_keys.items()
+                    if public_key in valid_keys
                 }
                 row.signing_keys = {request.fresh_key: request.signing_key, **valid_signing_keys}
             if isinstance(request, SendAgain):
@@ -135,27 +139,29 @@ class Subscriptions(Queries):
                 session.execute(events_update.values(tries=0, due_at=at))
 
             _derive_tasks(session, step.state, at)
-            return append_audit_entry(session, head, step.entry, NO_FILTER_KEYS)
+            return append_audit_entry(session, chain_head, step.entry, NO_FILTER_KEYS)
 
     def record_receiver_answer(self, subscription_id: str, act: SubscriptionAct, at: datetime) -> None:
         with self._transactions.open_write_session() as session:
-            head = lock_audit_chain(session, f"subscription:{subscription_id}")
+            chain_head = lock_audit_chain(session, f"subscription:{subscription_id}")
             row = session.get_one(SubscriptionRow, subscription_id, with_for_update=True)
             if act not in PROCEDURE.open_acts(row.state.stage, SYSTEM_ACTOR, {}, at):
                 return  # it was ended meanwhile, or this was entered before
 
             step = record_key_proof_or_unsubscribe(row.state, act, at)
             row.state = step.state
-            session.execute(_build_unsent_event_delete(subscription_id, 0))
+            session.execute(_build_unsent_event_delete(subscription_id, position=0))  # the challenge
             _derive_tasks(session, step.state, at)
-            append_audit_entry(session, head, step.entry, NO_FILTER_KEYS)
+            append_audit_entry(session, chain_head, step.entry, NO_FILTER_KEYS)
 
-    def store_reencrypted_keys(self, subscription_id: str, reencrypted: Mapping[str, str]) -> None:
+    def store_reencrypted_keys(self, subscription_id: str, reencrypted_keys: Mapping[str, str]) -> None:
         """Store re-encrypted signing keys. A key that was created meanwhile stays as it is."""
         with self._transactions.open_write_session() as session:
             row = session.get_one(SubscriptionRow, subscription_id, with_for_update=True)
             stored_keys = row.signing_keys.items()
-            row.signing_keys = {name: reencrypted.get(name, encrypted_key) for name, encrypted_key in stored_keys}
+            row.signing_keys = {
+                public_key: reencrypted_keys.get(public_key, encrypted_key) for public_key, encrypted_key in stored_keys
+            }
 
     # --- delivery -------------------------------------------------------------------------------
 
@@ -178,12 +184,12 @@ class Subscriptions(Queries):
     def list_events_awaiting_receiver(self, subscription_id: str) -> tuple[Unsent, ...]:
         """List the events that wait for a retry because the receiver was unavailable."""
         table = UnsentEventRow
-        waiting = (
+        waiting_conditions = (
             table.subscription_id == subscription_id,
             table.answer.in_(UNAVAILABLE_RESULTS),
             table.due_at.is_not(None),
         )
-        return self._list_as_dataclasses(Unsent, select(table).where(*waiting).order_by(table.place))
+        return self._list_as_dataclasses(Unsent, select(table).where(*waiting_conditions).order_by(table.place))
 
     def count_undelivered(self, subscription_id: str) -> Mapping[str, int]:
         """Count the undelivered events of each case."""
@@ -239,17 +245,17 @@ class Subscriptions(Queries):
             _advance_position(session, subscription_id, position)
 
 
-def _schedule_retry(tries: int, at: datetime, retry_after: timedelta) -> datetime | None:
-    if tries > len(RETRY_DELAYS):
+def _schedule_retry(attempt_count: int, at: datetime, retry_after: timedelta) -> datetime | None:
+    if attempt_count > len(RETRY_DELAYS):
         return None
-    return at + max(RETRY_DELAYS[tries - 1] * _JITTER.uniform(1, 1.1), retry_after)
+    return at + max(RETRY_DELAYS[attempt_count - 1] * _JITTER.uniform(1, 1.1), retry_after)
 
 
 def _derive_tasks(session: Session, subscription: Subscription, at: datetime) -> None:
     """Give the administrators the task to resend while an open subscription has an event without attempts left."""
-    given_up = select(UnsentEventRow.place).filter_by(subscription_id=subscription.id, due_at=None)
-    is_needed = not subscription.is_closed and session.scalar(select(given_up.exists()))
-    replace_tasks(session, subscription.chain, list_resend_tasks(subscription, at) if is_needed else ())
+    abandoned_events_query = select(UnsentEventRow.place).filter_by(subscription_id=subscription.id, due_at=None)
+    needs_resend_task = not subscription.is_closed and session.scalar(select(abandoned_events_query.exists()))
+    replace_tasks(session, subscription.chain, list_resend_tasks(subscription, at) if needs_resend_task else ())
 
 
 def _get_or_add_unsent_event(

@@ -27,7 +27,9 @@ class FetchingService:
     def fetch(self, *issued, everything=True):
         """Return the failure of each kind of source."""
         fetcher = RevocationFetcher(self.trust, self.store)
-        asyncio.run(fetcher.refresh_revocation_data([certificate.pem for certificate in issued], everything=everything))
+        asyncio.run(
+            fetcher.refresh_revocation_data([certificate.pem for certificate in issued], even_if_not_due=everything)
+        )
         return {source.kind: source.failure for source in self.store.list_sources()}
 
     def judge(self, issued, at=None):

@@ -46,8 +46,8 @@ def test_a_test_page_is_signed_once_its_authority_is_handed_in(kit, tmp_path):
     for number, content in enumerate((*own, kit.root.own.der)):
         lacking = {authority.name: authority.certified_by for authority in iter_authorities(trust)}
         assert lacking == ({"CA thử nghiệm": "CA gốc thử nghiệm"} if number else {})  # test CA; test root CA
-        place = split_authority_file(content, "x")[0].place
-        named[place] = store.put(BytesIO(content), "application/octet-stream", "x", "authority")
+        path = split_authority_file(content, "x")[0].path
+        named[path] = store.put(BytesIO(content), "application/octet-stream", "x", "authority")
     for holder, issued, field in ((CHAIRMAN, kit.chairman, SIGNATURE), (SEAL_HOLDER, kit.office, SEAL)):
         page = papers.render_signing_test_page(BoundCertificate(holder, "bac-kan", issued.described, SIGNED_AT))
         signed = signer.sign(page, SignatureSpec(holder, field, SIGNED_AT), SECRET)

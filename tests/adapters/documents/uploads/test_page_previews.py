@@ -21,7 +21,7 @@ def test_a_photo_of_200_megapixels_is_shown_smaller(tmp_path):
     Image.new("L", (16_320, 12_240), 100).save(photo, "JPEG")
     photo.seek(0)
     stored = store.put(photo, "image/jpeg", "anh.jpg", "evidence")
-    with Image.open(BytesIO(PagePreviews(store).picture(stored.sha256, 1))) as preview:
+    with Image.open(BytesIO(PagePreviews(store).render_page_png(stored.sha256, 1))) as preview:
         assert preview.width < 2400
         assert preview.convert("L").getpixel((50, 50)) == 100
 
@@ -29,7 +29,7 @@ def test_a_photo_of_200_megapixels_is_shown_smaller(tmp_path):
 def show_first_page(folder, file):
     store = FolderStore(folder)
     stored = store.put(BytesIO(file.getvalue()), "application/pdf", "a.pdf", "evidence")
-    return Image.open(BytesIO(PagePreviews(store).picture(stored.sha256, 1))).convert("RGB")
+    return Image.open(BytesIO(PagePreviews(store).render_page_png(stored.sha256, 1))).convert("RGB")
 
 
 def test_a_stamp_that_was_added_below_the_text_is_shown(tmp_path):

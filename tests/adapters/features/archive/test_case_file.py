@@ -87,13 +87,13 @@ def test_a_case_file_that_was_unpacked_and_packed_with_its_folder_holds(case_fil
 def test_whatever_was_changed_is_named(case_file, fault):
     with alter_files(case_file, FORGED[fault]).open("rb") as file:
         report = verify_case_file(file, [KEY.public_key])
-    assert fault in {finding.code for finding in report.faults}
+    assert fault in {finding.code for finding in report.problems}
 
 
 def test_another_log_proves_nothing(case_file):
     with case_file.open("rb") as file:
         report = verify_case_file(file, [SigningKey.generate_key(KEY.name, LOG).public_key])
-    assert {fault.code for fault in report.faults} >= {"unproved"}
+    assert {fault.code for fault in report.problems} >= {"unproved"}
     with pytest.raises(NoCaseFile):
         verify_case_file(BytesIO(b"no ZIP"))
 

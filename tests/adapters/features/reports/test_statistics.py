@@ -77,13 +77,13 @@ def test_what_a_province_has_on_hand_is_counted(database):
     awaiting_council = samples.store_nomination(database, NominationStage.AWAITING_COUNCIL, "u5")
     database.cases.record_sitting(samples.build_convene_step((awaiting_council,)))
     metrics = database.case_queries.collect_metrics(add_to_now(days=6))
-    assert metrics.cases == {
+    assert metrics.open_case_counts == {
         ("nomination", "in_bloc"): 2,
         ("nomination", "returned"): 1,
         ("nomination", "awaiting_council"): 1,
         ("round", "scoring"): 1,
         ("sitting", "convened"): 1,
     }
-    assert metrics.overdue == {("nomination",): 1, ("sitting",): 1}
-    assert metrics.tasks[("unit_officer",)] == 1 + 3  # the returned one, and three units' sheets
+    assert metrics.overdue_case_counts == {("nomination",): 1, ("sitting",): 1}
+    assert metrics.task_counts[("unit_officer",)] == 1 + 3  # the returned one, and three units' sheets
     assert metrics.unsignalled_votes == 0

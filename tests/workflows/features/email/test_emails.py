@@ -10,8 +10,9 @@ import pytest
 from aiosmtpd.controller import Controller
 from temporalio.client import Client
 
-from suyton.adapters.features.email import sender
-from suyton.adapters.features.email.sender import SmtpMailer, SmtpServer
+from suyton.adapters.features.email import composer
+from suyton.adapters.features.email.sender import SmtpMailer
+from suyton.adapters.features.email.smtp import SmtpServer
 from suyton.adapters.persistence.cases.stored_tasks import replace_tasks
 from suyton.adapters.persistence.database import Database
 from suyton.domain.accounts.requests import DismissPerson
@@ -258,7 +259,7 @@ def send_news(database, mailer, notices):
 
 def test_no_notice_is_emailed_with_an_internal_code(demo_database, monkeypatch):
     notices = [replace(notice, key=str(number)) for number, notice in enumerate(build_every_notice())]
-    monkeypatch.setattr(sender, "MAX_ITEMS_PER_TOPIC", len(notices))
+    monkeypatch.setattr(composer, "MAX_ITEMS_PER_TOPIC", len(notices))
     text = send_news(demo_database, SmtpMailer(demo_database), notices)
     text = re.sub(r"Holder of \w+", "", text)  # the names of the sample accounts
     assert "Cờ thi đua" in text  # emulation flag
