@@ -22,7 +22,7 @@ class FetchingService:
         self.store = database.revocations
         for file in (folder / "crls").iterdir():
             file.unlink()
-        self.trust = TrustFolder(folder, fetched=self.store)
+        self.trust = TrustFolder(folder, revocation_store=self.store)
 
     def fetch(self, *issued, everything=True):
         """Return the failure of each kind of source."""

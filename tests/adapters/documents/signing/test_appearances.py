@@ -67,7 +67,7 @@ def share(picture: Image.Image, colour: Callable[[tuple[int, int, int]], bool]) 
 
 @pytest.mark.slow
 def test_the_signature_is_blue_and_the_seal_is_red_over_its_left_third(kit_with_pictures):
-    places = render_decision().places
+    places = render_decision().field_positions
     assert share(render_area(kit_with_pictures.paper, places[SIGNATURE]), is_blue) == 0
     signed = render_area(kit_with_pictures.signed, places[SIGNATURE])
     assert share(signed, is_blue) > 0.01
@@ -84,7 +84,7 @@ def test_the_signature_is_blue_and_the_seal_is_red_over_its_left_third(kit_with_
 
 @pytest.mark.slow
 def test_the_seal_is_rendered_at_its_real_size(kit_with_pictures):
-    place = render_decision().places[SEAL]
+    place = render_decision().field_positions[SEAL]
     assert (place.width, place.height) == (36, 36)
     image = render_area(kit_with_pictures.sealed, place)
     reds = [
@@ -110,7 +110,7 @@ def test_the_picture_of_a_signature_stands_alone(kit_with_pictures):
 
 @pytest.mark.parametrize("number", ["09/QĐ-UBND", "1000/QĐ-UBND", "3127/QĐ-UBND", "113127/QĐ-UBND"])
 def test_a_decision_number_is_rendered_on_one_line(number):
-    annex = render_paper(build_paper_content(build_long_grant(recipients=12))).places[ANNEX_NUMBER]
+    annex = render_paper(build_paper_content(build_long_grant(recipients=12))).field_positions[ANNEX_NUMBER]
     line = APPEARANCES.render_text_line(number, (annex.width, annex.height), italic=True, side="center")
     (page,) = pypdfium2.PdfDocument(line)
     assert page.get_textpage().get_text_range() == number

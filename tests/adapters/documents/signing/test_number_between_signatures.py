@@ -101,7 +101,7 @@ def test_number_and_day_are_filled_in_at_the_head_of_an_annex_too(kit):
         "AnnexNumber": FieldPosition(page=1, left=30, top=230, width=31, height=6),
         "AnnexDate": FieldPosition(page=1, left=70, top=230, width=53, height=6),
     }
-    paper = FIELDS.add_empty_fields(replace(with_annex, places={**with_annex.places, **second}))
+    paper = FIELDS.add_empty_fields(replace(with_annex, field_positions={**with_annex.field_positions, **second}))
     numbered = FIELDS.fill_number_and_date(kit.sign_as(CHAIRMAN, paper), NUMBER_GIVEN, DATE_LINE)
     fields = PdfReader(BytesIO(numbered)).get_fields() or {}
     assert fields["AnnexNumber"]["/V"] == NUMBER_GIVEN

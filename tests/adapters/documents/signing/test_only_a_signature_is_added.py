@@ -31,7 +31,7 @@ from tests.adapters.documents.signing.outside_changes import (
 
 pytestmark = pytest.mark.slow
 
-PREPARED = render_decision().places[SIGNATURE]
+PREPARED = render_decision().field_positions[SIGNATURE]
 
 
 def test_a_signature_made_here_is_what_was_added(kit):

@@ -223,7 +223,7 @@ def test_a_paper_is_signed_and_checked_by_stored_answers_alone(own_kit, sqlite_d
         checker.check_added(own_kit.paper, signed, SIGNATURE, (issued.fingerprint,))
         (tmp_path / "signed.pdf").write_bytes(signed)
         for store, error in ((service.store, ""), (None, "certificate_untrusted")):
-            examiner = SandboxedExaminer(service.folder, fetched=store)
+            examiner = SandboxedExaminer(service.folder, revocation_store=store)
             (facts,) = examiner.examine_signatures(tmp_path / "signed.pdf").signatures
             assert (facts.fault, facts.time_attested) == (error, not error)
         assert online.asked == []

@@ -176,11 +176,13 @@ def test_the_public_check_remembers_a_revocation_too(own_kit, sqlite_database, t
     file.write_bytes(own_kit.signed)
     own_kit.revoke(own_kit.chairman, VALID_FROM)
     for _ in range(2):
-        remember_revocations(TrustFolder(tmp_path / "trust", fetched=store).load_snapshot(), store, files=())
+        remember_revocations(
+            TrustFolder(tmp_path / "trust", revocation_store=store).load_snapshot(), store, certificate_files=()
+        )
     assert store.count_seen_revocations() == 1
     own_kit.authority.revoked.clear()
     write_trust(tmp_path / "trust", own_kit.root, own_kit.authority)
-    (facts,) = SandboxedExaminer(tmp_path / "trust", fetched=store).examine_signatures(file).signatures
+    (facts,) = SandboxedExaminer(tmp_path / "trust", revocation_store=store).examine_signatures(file).signatures
     assert facts.fault == REVOKED
 
 

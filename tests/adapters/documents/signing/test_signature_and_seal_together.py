@@ -39,7 +39,7 @@ from tests.adapters.documents.signing.outside_changes import (
 
 pytestmark = pytest.mark.exhaustive
 
-PLACES = render_decision().places
+PLACES = render_decision().field_positions
 OVER_THE_TEXT = FieldPosition(page=1, left=30, top=150, width=150, height=40)
 
 
