@@ -126,6 +126,6 @@ async def receive_cloud_event(event: AnyEvent, caller: SignedIn, acts: ActsDep, 
     kwargs[route.dependant.body_params[0].name] = event.data
     kwargs |= {"caller": api_client, "key": event.source_and_id, "acts": acts}
     if route.name == "propose":
-        kwargs["warnings"] = warnings
+        kwargs["act_warnings"] = warnings
     receipt: Receipt = await route.endpoint(**kwargs, response=Response())
     return receipt
