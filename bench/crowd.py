@@ -12,8 +12,8 @@ from sqlalchemy import Connection, Engine, text
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.tables.organisation import AccountRow, UnitRow
 from suyton.adapters.persistence.transactions import Transactions
-from suyton.demo.dossiers import generate_person_names
-from suyton.domain.names import fold_for_search
+from suyton.demo.random_dossiers import generate_person_names
+from suyton.domain.name_matching import fold_for_search
 from suyton.domain.text.sort_keys import vietnamese_sort_key
 from tests.factories.databases import open_test_database
 from tests.factories.populated import populate

@@ -9,8 +9,8 @@ from bench.in_process import Cost, CostMeter, open_api
 from bench.measuring import MACHINE, row, temporary_home
 from bench.pages import settings_without_temporal
 from suyton.adapters.documents.from_settings import build_document_store
-from suyton.demo.earlier_years import YEARS, format_history_as_csv, invent_history
-from suyton.demo.province import load_province_file
+from suyton.demo.invented_award_history import YEARS, format_history_as_csv, invent_history
+from suyton.demo.province_loading import load_province_file
 from suyton.settings import Settings
 from tests.factories.databases import open_test_database
 from tests.factories.history_imports import finish_running_imports

@@ -15,7 +15,7 @@ from statistics import median
 
 from bench.measuring import temporary_home
 from bench.papers import AIM_RECIPIENTS, OFFICE, RULES, decision_for, peak_mb
-from suyton.adapters.documents.rendering import TypstRenderer
+from suyton.adapters.documents.folder_store import FolderStore
 from suyton.adapters.documents.signing.appearance import AppearanceRenderer
 from suyton.adapters.documents.signing.certificates import read_x509_certificate
 from suyton.adapters.documents.signing.checker import PadesChecker
@@ -23,9 +23,9 @@ from suyton.adapters.documents.signing.keys import KeyRing
 from suyton.adapters.documents.signing.number_fields import NumberFields
 from suyton.adapters.documents.signing.signer import PadesSigner
 from suyton.adapters.documents.signing.trust_store import TrustFolder
-from suyton.adapters.documents.store import FolderStore
-from suyton.demo.keys import PASSWORD, build_certificate_path, create_demo_keys_and_ca
-from suyton.domain.decision.certificates import seal_holder_id
+from suyton.adapters.documents.typst_rendering import TypstRenderer
+from suyton.demo.signing_keys import PASSWORD, build_certificate_path, create_demo_keys_and_ca
+from suyton.domain.decision.signing_certificates import seal_holder_id
 from suyton.papers.decision import build_decision_content
 from suyton.ports.documents import SEAL, SIGNATURE, SignatureSpec
 

@@ -10,7 +10,7 @@ from statistics import median
 
 from bench.measuring import PYTHON
 from suyton.adapters.documents.letterheads import read_office_file
-from suyton.adapters.documents.rendering import TypstRenderer
+from suyton.adapters.documents.typst_rendering import TypstRenderer
 from suyton.adapters.rules import RulePacks
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.state import Decision, Recipient

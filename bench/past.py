@@ -21,11 +21,11 @@ from suyton.adapters.persistence.decisions.queries import DecisionFilter
 from suyton.adapters.persistence.history.entry_filters import HistoryFilter
 from suyton.adapters.persistence.queries.nomination_filters import NominationFilter
 from suyton.adapters.persistence.queries.nomination_queries import Facet
-from suyton.domain.authority import Actor, Appointment, Role
-from suyton.domain.calendar import end_of_day
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.transitions import apply_nomination_act
 from suyton.domain.procedure import Act
+from suyton.domain.roles_and_permissions import Actor, Appointment, Role
+from suyton.domain.working_days import end_of_day
 from tests.factories.blanks import FLAG, blank_nomination
 from tests.factories.postgres_cluster import QUICK, running_cluster
 from tests.factories.registrar import PAPER

@@ -7,7 +7,7 @@ from itertools import islice, product
 from bench.in_process import Cost, CostMeter, open_api
 from bench.measuring import MACHINE, row, temporary_home
 from bench.pages import settings_without_temporal
-from suyton.demo.province import load_province_file
+from suyton.demo.province_loading import load_province_file
 from suyton.settings import Settings
 from tests.factories.databases import open_test_database
 

@@ -13,7 +13,7 @@ import httpx
 
 from bench.against import checked_out
 from bench.measuring import MACHINE, row, seconds_of, temporary_home
-from suyton.demo.keys import PASSWORD
+from suyton.demo.signing_keys import PASSWORD
 from suyton.demo.stories.council_story import STANDING_OFFICER
 from suyton.process import PROJECT_ROOT, find_free_port
 from tests.factories.process_tree import processor_seconds

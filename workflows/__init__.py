@@ -1,3 +1,3 @@
-"""Temporal workflows that run the award process. They do no I/O; only `schedules.py` calls the Temporal client."""
+"""Temporal workflows that run the award process. They do no I/O; only `namespace_setup.py` calls the Temporal client."""
 
 import suyton  # noqa: F401  (keeps the former paths of moved modules importing)

@@ -5,7 +5,7 @@ from datetime import date
 from temporalio import activity
 
 from activities import compatibility
-from activities.long_running import Thread
+from activities.heartbeat_threads import Thread
 from suyton.ports import Mailer
 
 

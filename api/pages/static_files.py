@@ -3,7 +3,7 @@
 from fastapi import APIRouter, HTTPException
 from starlette.responses import FileResponse, Response
 
-from api.web.routing import SnapshotRoute
+from api.web.route_classes import SnapshotRoute
 from api.web.templating import STATIC, hash_static_files
 
 router = APIRouter(route_class=SnapshotRoute)

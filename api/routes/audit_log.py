@@ -6,14 +6,14 @@ from fastapi import APIRouter, Depends, Query, Request
 from pydantic import AwareDatetime
 
 from api.routes.paging import RequestedPage
-from api.routes.query_params import CallerVisibility, narrow_to_case
+from api.routes.read_dependencies import CallerVisibility, narrow_to_case
 from api.schemas import examples
 from api.schemas.responses import Listed
 from api.web.container import CaseQueriesDep
-from api.web.invalid_requests import EMPTY_ID_MESSAGE, build_validation_error
-from api.web.route_docs import describe_list
-from api.web.routing import JsonRoute
+from api.web.openapi_responses import describe_list
+from api.web.route_classes import JsonRoute
 from api.web.unknown_params import NOT_FILTERS
+from api.web.validation_errors import EMPTY_ID_MESSAGE, build_validation_error
 from suyton.adapters.persistence.history.entry_filters import HistoryFilter
 from suyton.domain.audit import SealedEntry
 

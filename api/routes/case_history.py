@@ -6,12 +6,12 @@ from typing import Annotated
 from fastapi import APIRouter, Path
 
 from api.routes.paging import OptionalPage, paginate_list
-from api.routes.query_params import CallerVisibility, CaseQueriesAsOf
+from api.routes.read_dependencies import CallerVisibility, CaseQueriesAsOf
 from api.schemas import examples
 from api.schemas.responses import Listed
 from api.services.visibility import get_visible_decision, get_visible_round, get_visible_sitting
-from api.web.route_docs import describe_list
-from api.web.routing import JsonRoute
+from api.web.openapi_responses import describe_list
+from api.web.route_classes import JsonRoute
 from suyton.adapters.persistence.case_queries import CaseQueries, StoredCase
 from suyton.adapters.persistence.queries.visibility import Visibility
 from suyton.domain.audit import SealedEntry

@@ -11,21 +11,21 @@ from starlette.concurrency import run_in_threadpool
 
 from api.errors import TooManyRequests
 from api.routes.paging import MAX_PAGE_SIZE, PageSize
-from api.routes.query_params import CallerVisibility, narrow_to_case
+from api.routes.read_dependencies import CallerVisibility, narrow_to_case
 from api.schemas import examples
 from api.services.background.live_updates import MAX_STREAM_SECONDS
 from api.services.visibility import check_visible, may_read_case
-from api.web.auth.identity import SignedIn
+from api.web.auth.authentication import SignedIn
 from api.web.container import AppContainer, DatabaseDep
-from api.web.invalid_requests import EMPTY_ID_MESSAGE, build_validation_error
-from api.web.route_docs import describe, describe_errors
-from api.web.routing import JsonRoute
+from api.web.openapi_responses import describe, describe_errors
+from api.web.route_classes import JsonRoute
 from api.web.unknown_params import note_ignored_values
+from api.web.validation_errors import EMPTY_ID_MESSAGE, build_validation_error
 from suyton.adapters.persistence.history.entry_filters import HistoryFilter
 from suyton.domain import errors
 from suyton.domain.audit import SealedEntry
+from suyton.domain.case_references import parse_chain
 from suyton.domain.case_types import CASE_TYPES
-from suyton.domain.chains import parse_chain
 from suyton.domain.event import EVENT_TYPES, Heard, expand_event_types, list_unknown_event_types
 
 router = APIRouter(prefix="/events", tags=["events"], route_class=JsonRoute)

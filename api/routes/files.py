@@ -5,7 +5,7 @@ from starlette.responses import StreamingResponse
 
 from api.errors import CsrfMissing
 from api.schemas import examples
-from api.web.auth.identity import SignedIn
+from api.web.auth.authentication import SignedIn
 from api.web.container import AppContainer
 from api.web.files import (
     build_upload_form_schema,
@@ -14,8 +14,8 @@ from api.web.files import (
     stream_file,
 )
 from api.web.middleware.body_limit import accepts_uploads
-from api.web.route_docs import UPLOAD_ERRORS, describe, describe_errors
-from api.web.routing import JsonRoute
+from api.web.openapi_responses import UPLOAD_ERRORS, describe, describe_errors
+from api.web.route_classes import JsonRoute
 from suyton.domain import errors
 from suyton.domain.documents import DocumentReference, make_safe_download_name
 

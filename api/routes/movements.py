@@ -2,15 +2,15 @@
 
 from fastapi import APIRouter
 
-from api.routes.act_endpoints import add_act_routes, add_case_creation_route
+from api.routes.act_route_generation import add_act_routes, add_case_creation_route
 from api.routes.paging import OptionalPage, paginate_list
-from api.routes.query_params import AsOf
+from api.routes.read_dependencies import AsOf
 from api.schemas import examples
 from api.schemas.responses import Listed
-from api.web.auth.identity import SignedIn
+from api.web.auth.authentication import SignedIn
 from api.web.container import DatabaseDep
-from api.web.route_docs import describe_list
-from api.web.routing import JsonRoute
+from api.web.openapi_responses import describe_list
+from api.web.route_classes import JsonRoute
 from suyton.domain.movement.requests import REQUESTS, LaunchMovement
 from suyton.domain.movement.state import Movement
 

@@ -5,7 +5,7 @@ from starlette.responses import PlainTextResponse, StreamingResponse
 
 from api.errors import TooManyRequests
 from api.routes.paging import RequestedPage
-from api.routes.query_params import rate_limit_public_reads
+from api.routes.read_dependencies import rate_limit_public_reads
 from api.schemas import examples
 from api.schemas.responses import Listed
 from api.services.paper_verification import (
@@ -14,7 +14,7 @@ from api.services.paper_verification import (
     find_paper_status_by_code,
     load_paper_status,
 )
-from api.web.auth.identity import get_client_ip
+from api.web.auth.authentication import get_client_ip
 from api.web.container import AppContainer, CaseQueriesDep
 from api.web.files import (
     build_upload_form_schema,
@@ -22,8 +22,8 @@ from api.web.files import (
     stream_decision_file,
 )
 from api.web.middleware.body_limit import accepts_uploads
-from api.web.route_docs import UPLOAD_ERRORS, describe, describe_errors, describe_list
-from api.web.routing import JsonRoute
+from api.web.openapi_responses import UPLOAD_ERRORS, describe, describe_errors, describe_list
+from api.web.route_classes import JsonRoute
 from suyton.adapters.persistence.transactions import require_found
 from suyton.domain import errors
 from suyton.domain.decision.issuing import PaperStanding

@@ -10,10 +10,10 @@ from api.routes.paging import OptionalPage, paginate_list
 from api.schemas import examples
 from api.schemas.responses import Listed
 from api.schemas.sessions import Me, ProgramJoining, ProgramSignIn, SessionOpened, SignIn, TokenIssued, TokenWanted
-from api.web.auth.identity import SignedIn, authenticate_with_password, end_browser_session, start_session
+from api.web.auth.authentication import SignedIn, authenticate_with_password, end_browser_session, start_session
 from api.web.container import AppContainer, Container, DatabaseDep, get_app_container
-from api.web.route_docs import describe, describe_errors, describe_list
-from api.web.routing import JsonRoute
+from api.web.openapi_responses import describe, describe_errors, describe_list
+from api.web.route_classes import JsonRoute
 from suyton.adapters.persistence.accounts.credentials import TokenInfo
 from suyton.adapters.persistence.accounts.directory import Account
 from suyton.domain import errors

@@ -3,12 +3,12 @@
 from fastapi import APIRouter, Request, Response
 from fastapi.responses import PlainTextResponse
 
-from api.web.auth.identity import get_client_ip
+from api.web.auth.authentication import get_client_ip
 from api.web.container import AppContainer
 from suyton.adapters.persistence.transactions import require_found
 from suyton.domain.errors import Unknown
+from suyton.transparency.merkle_tree import ProofFault
 from suyton.transparency.tiles import parse_tile_path
-from suyton.transparency.tree import ProofFault
 
 CACHE_FOREVER = "public, max-age=31536000, immutable"
 CACHE_BRIEFLY = "public, max-age=5"

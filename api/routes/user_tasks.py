@@ -4,16 +4,16 @@ from fastapi import APIRouter
 
 from api.routes.next_acts import add_links_to_tasks
 from api.routes.paging import OptionalPage, RequestedPage, paginate_list
-from api.routes.query_params import CallerVisibility
+from api.routes.read_dependencies import CallerVisibility
 from api.schemas import examples
 from api.schemas.responses import Listed, TaskShown
-from api.services.queries.explanations import DeadlineSources
 from api.services.queries.recent_acts import RecentAct, list_recent_acts
-from api.web.act_links import Links
-from api.web.auth.identity import SignedIn
+from api.services.queries.status_explanation import DeadlineSources
+from api.web.act_url_lookup import Links
+from api.web.auth.authentication import SignedIn
 from api.web.container import CaseQueriesDep, DatabaseDep, RulebooksDep
-from api.web.route_docs import describe, describe_list
-from api.web.routing import JsonRoute
+from api.web.openapi_responses import describe, describe_list
+from api.web.route_classes import JsonRoute
 from suyton.ports import Notice
 
 router = APIRouter(tags=["work"], route_class=JsonRoute)

@@ -10,7 +10,7 @@ from fastapi import APIRouter, Path
 from starlette.concurrency import run_in_threadpool
 from temporalio.client import Client, RPCError, WorkflowExecutionStatus, WorkflowQueryFailedError
 
-from api.routes.query_params import CallerVisibility
+from api.routes.read_dependencies import CallerVisibility
 from api.schemas import examples
 from api.services.queries.stored_status import read_stored_status
 from api.services.temporal.errors import NotRunning, translate_temporal_errors
@@ -21,16 +21,16 @@ from api.services.visibility import (
     get_visible_sitting,
     may_read_temporal_histories,
 )
-from api.web.auth.identity import SignedIn
+from api.web.auth.authentication import SignedIn
 from api.web.container import AppContainer
-from api.web.route_docs import describe
-from api.web.routing import JsonRoute
+from api.web.openapi_responses import describe
+from api.web.route_classes import JsonRoute
 from suyton.adapters.persistence.case_queries import CaseQueries, StoredCase
 from suyton.adapters.persistence.queries.visibility import Visibility
 from suyton.adapters.temporal.connection import RPC_LIMIT
 from suyton.domain.audit import Receipt
-from suyton.domain.authority import Role
 from suyton.domain.errors import TemporalUnavailable, Unknown
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.task import Task
 from workflows.base.case_workflow import CaseWorkflow
 from workflows.messages import CaseStatus

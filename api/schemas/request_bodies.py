@@ -1,4 +1,4 @@
-"""Hand-written request bodies. ``api.routes.act_endpoints`` generates those of most acts."""
+"""Hand-written request bodies. ``api.routes.act_route_generation`` generates those of most acts."""
 
 from dataclasses import fields
 from typing import Annotated, Self
@@ -21,7 +21,7 @@ from api.schemas.fields import (
 )
 from api.schemas.subject_records import DeclaredFact
 from suyton.domain.ballot.ballot import Choice
-from suyton.domain.endpoint import EXAMPLE_FILE, EXAMPLE_ID, example_file
+from suyton.domain.endpoint_declaration import EXAMPLE_FILE, EXAMPLE_ID, example_file
 from suyton.domain.nomination.candidature import Candidature
 from suyton.domain.nomination.nominee_details import Honorific, Particulars
 from suyton.domain.rules.award_rules import CommendationKind, Occupation, SubjectKind

@@ -15,14 +15,13 @@ from api.schemas.examples import (
     ROUND,
 )
 from api.schemas.responses import BallotShown
-from api.schemas.rules import AwardShown, AwardsShown, EditionShown
+from api.schemas.rule_packs import AwardShown, AwardsShown, EditionShown
 from api.schemas.subject_records import (
     WhatIf,
 )
-from suyton.adapters.ballot_encryption import count_file
+from suyton.adapters.ballot_encryption import published_count_file
 from suyton.adapters.persistence.case_queries import BallotView
 from suyton.adapters.rules import RulePacks
-from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import (
     AwardBallotRule,
     Ballot,
@@ -34,7 +33,8 @@ from suyton.domain.ballot.ballot import (
 )
 from suyton.domain.ballot.published_count import PublishedBallotPaper, PublishedCount
 from suyton.domain.nomination.status_explanation import explain_case_status, preview_route_and_eligibility
-from suyton.domain.rules.edition import Difference
+from suyton.domain.roles_and_permissions import Role
+from suyton.domain.rules.pack_display import Difference
 from suyton.domain.rules.province_rules import OwnDay, OwnRule, OwnRules
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.sitting.minutes import build_round_minutes
@@ -69,7 +69,7 @@ def build_rule_pack_examples() -> dict[str, object]:
     )
 
     return {
-        "ballots-count": json.loads(count_file.serialize_published_count(published_count)),
+        "ballots-count": json.loads(published_count_file.serialize_published_count(published_count)),
         "ballots-get": open_ballot,
         "ballots-list": {"items": [open_ballot], "next_cursor": ""},
         "nominations-explain": explain_case_status(NOMINATION, rulebook, (), AT),

@@ -8,7 +8,7 @@ from pydantic import BaseModel, Field
 from api.schemas.fields import Line, Name, RequestBody, Slug, build_example_config, build_from_attributes
 from suyton.adapters.persistence.accounts.credentials import Link, TokenInfo
 from suyton.adapters.persistence.accounts.directory import Account
-from suyton.domain.authority import Appointment
+from suyton.domain.roles_and_permissions import Appointment
 
 Password = Annotated[str, Field(max_length=1000)]
 

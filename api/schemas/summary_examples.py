@@ -3,7 +3,6 @@
 from datetime import timedelta
 from decimal import Decimal
 
-from api.schemas.briefings import BriefingCandidate, BriefingRecipient, BriefingWarning, DecisionBriefing, VoterBriefing
 from api.schemas.examples import ACCOUNT, AT, FLAG, NOMINATION
 from api.schemas.fields import build_from_attributes
 from api.schemas.nomination_summary import (
@@ -13,14 +12,21 @@ from api.schemas.nomination_summary import (
     NominationSummary,
     VoteSummary,
 )
-from suyton.domain.authority import Role
+from api.schemas.voter_and_signer_briefings import (
+    BriefingCandidate,
+    BriefingRecipient,
+    BriefingWarning,
+    DecisionBriefing,
+    VoterBriefing,
+)
 from suyton.domain.ballot.ballot import (
     LineResult,
 )
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.state import DecisionKind
-from suyton.domain.endpoint import EXAMPLE_ID
+from suyton.domain.endpoint_declaration import EXAMPLE_ID
 from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.roles_and_permissions import Role
 
 NOMINATION_SUMMARY = NominationSummary(
     id=EXAMPLE_ID,

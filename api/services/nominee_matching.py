@@ -7,11 +7,9 @@ from datetime import datetime
 from functools import cached_property
 
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.records.record_candidates import RecordCandidates
-from suyton.domain.authority import Actor, Role
-from suyton.domain.calendar import to_local_date
+from suyton.adapters.persistence.records.identity_match_loading import RecordCandidates
 from suyton.domain.errors import DomainError, SubjectElsewhere, Unknown
-from suyton.domain.names import KnownNames, is_same_name
+from suyton.domain.name_matching import KnownNames, is_same_name
 from suyton.domain.nomination import home_unit
 from suyton.domain.nomination.candidature import Candidature
 from suyton.domain.nomination.nominee_details import Particulars
@@ -27,9 +25,11 @@ from suyton.domain.record.identity import (
     match_identity,
 )
 from suyton.domain.record.name_check import can_subject_be_both_kinds, has_other_capitals
+from suyton.domain.roles_and_permissions import Actor, Role
 from suyton.domain.rules.award_rules import NON_UNIT_SUBJECT_KINDS
 from suyton.domain.rules.rulebook import AwardRule
 from suyton.domain.units.organisation import Province, UnitHistories
+from suyton.domain.working_days import to_local_date
 
 
 @dataclass(frozen=True)

@@ -4,14 +4,14 @@ from collections.abc import Collection, Iterator
 from dataclasses import dataclass
 from datetime import datetime
 
-from api.services.queries.warnings import WarningShown
+from api.services.queries.warning_model import WarningShown
 from api.services.visibility import compute_visibility, may_read_unit_data
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.queries.visibility import Visibility
-from suyton.domain.authority import Actor
 from suyton.domain.nomination.candidature import Candidature
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.record.linked_records import Move
+from suyton.domain.roles_and_permissions import Actor
 from suyton.wording import Language, Wording
 
 

@@ -20,11 +20,11 @@ from suyton.domain.decision.issuing import (
     build_public_decision_status,
     parse_lookup_code,
 )
-from suyton.domain.decision.signature_checks import Examination
+from suyton.domain.decision.signature_check_results import Examination
 from suyton.domain.decision.state import Decision
 from suyton.domain.errors import CheckerBusy, FileTooLarge
+from suyton.transparency.merkle_tree import ProofFault
 from suyton.transparency.proofs import LoggedEntry, Proof
-from suyton.transparency.tree import ProofFault
 
 MAX_VERIFIED_FILE_MB = 20
 """Our own files are far smaller: a decision with 400 recipients takes 0.5 MB."""

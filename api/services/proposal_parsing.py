@@ -7,11 +7,9 @@ from enum import StrEnum
 from typing import TypeVar
 
 from suyton.adapters.persistence.database import Database
-from suyton.domain.authority import Actor, Role
-from suyton.domain.calendar import to_local_date
 from suyton.domain.errors import FactInvalid, FactsOfOtherUnit
-from suyton.domain.movement.matching import check_movement_identified
-from suyton.domain.names import fix_all_caps, has_visible_text, strip_namesake_suffix
+from suyton.domain.movement.name_evasion_checks import check_movement_identified
+from suyton.domain.name_matching import fix_all_caps, has_visible_text, strip_namesake_suffix
 from suyton.domain.nomination.candidature import (
     Candidature,
     check_year_follows_achievement,
@@ -23,8 +21,10 @@ from suyton.domain.nomination.state import Nomination
 from suyton.domain.record.declared_facts import SUPPORTING_FACT_KINDS
 from suyton.domain.record.identity import read_typed_birth
 from suyton.domain.record.record import Fact, Initiative, check_fact_content, get_fact_kind
+from suyton.domain.roles_and_permissions import Actor, Role
 from suyton.domain.rules.award_rules import NON_UNIT_SUBJECT_KINDS, CommendationKind, Ground, Occupation, SubjectKind
 from suyton.domain.rules.rulebook import AwardRule
+from suyton.domain.working_days import to_local_date
 
 EnumT = TypeVar("EnumT", bound=StrEnum)
 

@@ -6,15 +6,15 @@ from datetime import datetime
 from api.services.visibility import check_visible, may_read_unit_data
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.queries.visibility import Visibility
-from suyton.domain.authority import Actor, Role
-from suyton.domain.calendar import to_local_date
 from suyton.domain.errors import SubjectElsewhere, Unknown
 from suyton.domain.nomination.redaction import hide_complaint_as_hold_cause
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.record.fact_acts import RecordedFact
 from suyton.domain.record.linked_records import SubjectFile
 from suyton.domain.record.record import FactKind, RecordedHold, SubjectRecord
+from suyton.domain.roles_and_permissions import Actor, Role
 from suyton.domain.units.organisation import UnitHistories
+from suyton.domain.working_days import to_local_date
 from suyton.ports import SubjectRecords
 
 

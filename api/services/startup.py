@@ -9,7 +9,7 @@ from suyton.adapters.operator_errors import describe_operator_error
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.rules import RulePacks
 from suyton.adapters.rules.archived_rulebooks import ArchivedRulebooks, archive_rulebooks
-from suyton.domain.calendar import HANOI
+from suyton.domain.working_days import HANOI
 from suyton.process import CannotStart
 from suyton.settings import DatabaseSettings
 from suyton.wording import Language, Wording

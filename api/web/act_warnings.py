@@ -6,7 +6,7 @@ from fastapi import Depends, Request
 
 from api.services.nominee_move_warnings import MoveWarnings
 from api.services.queries.act_warnings import ActWarnings
-from api.web.auth.identity import SignedIn, get_request_language
+from api.web.auth.authentication import SignedIn, get_request_language
 from api.web.container import get_app_container
 
 

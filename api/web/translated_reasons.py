@@ -5,7 +5,7 @@ from typing import Any
 
 from fastapi import Request, Response
 
-from api.web.auth.identity import get_request_language
+from api.web.auth.authentication import get_request_language
 from api.web.container import get_app_container
 from suyton.wording import LANGUAGES, Language, Wording
 

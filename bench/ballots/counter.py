@@ -20,8 +20,8 @@ from bench.measuring import seconds_of
 from bench.world import running
 from suyton.adapters.temporal.connection import connect
 from suyton.demo.api_client import Site
-from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import Ballot
+from suyton.domain.roles_and_permissions import Role
 from tests.factories.workload import PASSWORD, Workload
 
 MEMBERS = 50

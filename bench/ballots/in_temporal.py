@@ -5,9 +5,9 @@ from datetime import timedelta
 
 from temporalio import activity, workflow
 
-from activities.ballots import BallotActivities, BoxAct
+from activities.ballot_boxes import BallotActivities, BoxAct
 from suyton.domain.ballot.ballot import Ballot, Tally
-from suyton.domain.ballot.box import BallotCount
+from suyton.domain.ballot.vote_progress import BallotCount
 from workflows.base.activity_calls import call_activity
 from workflows.base.timers import wait_until
 from workflows.messages import VotesCast

@@ -7,9 +7,9 @@ from temporalio.contrib.pydantic import pydantic_data_converter
 
 from bench.ballots.slates import AWARD, new_ballot, paper
 from suyton.adapters.rules import RulePacks
-from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import Ballot, tally_ballot
-from suyton.domain.ballot.box import BallotCount
+from suyton.domain.ballot.vote_progress import BallotCount
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.state import Opinion, Sitting
 from suyton.domain.units.organisation import Council, Seat

@@ -4,8 +4,8 @@ import uuid
 from collections.abc import Iterator
 from datetime import UTC, datetime, timedelta
 
-from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.ballot.ballot import AwardBallotRule, Ballot, Candidate, Choice, Choices, Voter
+from suyton.domain.roles_and_permissions import Actor, Appointment, Role
 from suyton.domain.rules.award_rules import Citation, Ratio
 from suyton.domain.rules.rulebook import BallotRule
 

@@ -10,7 +10,7 @@ from sqlalchemy.exc import ArgumentError, NoSuchModuleError
 from sqlalchemy.exc import TimeoutError as PoolTimeout
 from temporalio.service import RPCError
 
-from suyton.adapters.documents.store import DISK_FULL_ERRNOS
+from suyton.adapters.documents.folder_store import DISK_FULL_ERRNOS
 from suyton.adapters.lazy import psycopg
 from suyton.adapters.payloads.cipher import PayloadUnreadable
 from suyton.adapters.payloads.rules_by_hash import RulesMissingFromDatabase

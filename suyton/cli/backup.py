@@ -21,7 +21,7 @@ import click
 from sqlalchemy.exc import SQLAlchemyError
 
 from suyton.adapters.container_mounts import check_folder_outlives_container
-from suyton.adapters.documents.store import FolderStore
+from suyton.adapters.documents.folder_store import FolderStore
 from suyton.adapters.operator_errors import describe_operator_error
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.maintenance import backup as copying

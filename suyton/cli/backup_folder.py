@@ -7,7 +7,7 @@ from datetime import UTC, datetime
 from pathlib import Path
 from typing import Self
 
-from suyton.adapters.documents.store import FolderStore, hash_stream
+from suyton.adapters.documents.folder_store import FolderStore, hash_stream
 from suyton.adapters.persistence.maintenance.backup import BackupDamaged, check_backup_readable
 from suyton.process import CannotStart
 

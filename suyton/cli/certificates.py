@@ -16,10 +16,10 @@ from suyton.adapters.documents.signing.trust_store import TrustFolder
 from suyton.adapters.persistence.database import Database
 from suyton.cli.base import CommandGroup, exit_on_errors, reason_option
 from suyton.cli.terminal import format_refusal
-from suyton.domain.authority import Actor
-from suyton.domain.calendar import HANOI
-from suyton.domain.decision.certificates import BoundCertificate, seal_holder_id
+from suyton.domain.decision.signing_certificates import BoundCertificate, seal_holder_id
 from suyton.domain.errors import DomainError, Unknown
+from suyton.domain.roles_and_permissions import Actor
+from suyton.domain.working_days import HANOI
 from suyton.settings import DatabaseSettings, SettingsFault, StoreSettings, to_env_var_name
 
 certificate = CommandGroup()

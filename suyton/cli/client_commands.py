@@ -24,9 +24,9 @@ from suyton.cli.base import FOLDER, LANGUAGES, LOCAL_URL, command, get_global_la
 from suyton.cli.terminal import Terminal, clear_progress, show_progress
 from suyton.client.connection import Json, NoAnswer, Refused, ServiceConnection
 from suyton.client.operations import Suyton
-from suyton.domain.chains import parse_chain
+from suyton.domain.case_references import parse_chain
 from suyton.domain.hashing import hash_text
-from suyton.domain.text.urls import remove_credentials
+from suyton.domain.text.url_redaction import remove_credentials
 from suyton.wording import Language
 
 DONE = 0

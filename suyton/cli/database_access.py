@@ -16,7 +16,7 @@ from suyton.cli.database_location import locate_database
 from suyton.domain.errors import StoreUnavailable
 from suyton.process import CannotStart
 from suyton.settings import StoreSettings
-from suyton.transparency.tree import ProofFault
+from suyton.transparency.merkle_tree import ProofFault
 
 
 def check_database(environ: Mapping[str, str], data_dir: Path, check: Callable[[Database], int]) -> int:

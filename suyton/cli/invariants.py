@@ -9,7 +9,7 @@ from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.maintenance.consistency import SETTLING_TIME
 from suyton.adapters.persistence.maintenance.data_repairs import BrokenChain
 from suyton.cli.terminal import format_refusal, make_printable
-from suyton.domain.consistency import remedies
+from suyton.domain.consistency import repair_instructions
 from suyton.domain.errors import DomainError
 from suyton.domain.invariants import Violation
 
@@ -41,7 +41,7 @@ def repair_data(database: Database) -> int:
         violations_to_repair = [
             violation
             for violation in violations
-            if violation.repair == remedies.REPAIR_DATA and violation.code not in tried_codes
+            if violation.repair == repair_instructions.REPAIR_DATA and violation.code not in tried_codes
         ]
         if not violations_to_repair:
             break

@@ -13,20 +13,20 @@ import click
 
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.rules import DataFileFault, RulePacks
-from suyton.adapters.rules.defaults import list_unreached_awards
-from suyton.adapters.rules.descriptions import describe_edition, list_award_routes
-from suyton.adapters.rules.pack import AwardName, Pack
+from suyton.adapters.rules.key_reference_markdown import render_reference_page
 from suyton.adapters.rules.pack_hash import hash_rule_pack
-from suyton.adapters.rules.reference_page import render_reference_page
+from suyton.adapters.rules.pack_parsing import AwardName, Pack
+from suyton.adapters.rules.province_defaults import list_unreached_awards
+from suyton.adapters.rules.provision_descriptions import describe_edition, list_award_routes
 from suyton.adapters.rules.rule_packs import load_legal_procedures
 from suyton.cli.base import CommandGroup, exit_on_errors, get_console_language, language_option, var_option
 from suyton.cli.database_location import locate_database
 from suyton.cli.terminal import load_wording_with_awards
-from suyton.domain.calendar import HANOI
 from suyton.domain.case_types import PROCEDURES
 from suyton.domain.rules.award_rules import Ratio
-from suyton.domain.rules.edition import Difference, Stated, list_edition_differences
 from suyton.domain.rules.leniency import list_leniencies
+from suyton.domain.rules.pack_display import Difference, Stated, list_edition_differences
+from suyton.domain.working_days import HANOI
 from suyton.process import CannotStart
 from suyton.settings import SettingsFault
 from suyton.wording import Language

@@ -10,7 +10,7 @@ from suyton.domain.errors import DomainError
 from suyton.wording import Language, Wording
 
 if TYPE_CHECKING:
-    from suyton.adapters.rules.pack import Pack
+    from suyton.adapters.rules.pack_parsing import Pack
 
 ERASE_LINE = "\r\033[K"
 

@@ -17,9 +17,9 @@ from suyton.adapters.persistence.schema_revision import get_latest_migration_rev
 from suyton.adapters.rules import RulePacks
 from suyton.adapters.rules.archived_rulebooks import check_edition_unchanged
 from suyton.cli.rules import list_rule_errors
-from suyton.domain.rules.edition import extract_pack_name
-from suyton.domain.rules.list_rules import CaseRules
+from suyton.domain.rules.pack_display import extract_pack_name
 from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.rules.sitting_and_decision_rules import CaseRules
 from suyton.domain.rules.upgrade_effects import (
     CaseEffect,
     compare_case_rules,

@@ -18,7 +18,7 @@ from suyton.cli.base import VAR_HELP, CommandGroup, var_option
             "verification.ballot_count:verify_ballot_count_file",
             "Recount a published ballot from its file alone.",
         ),
-        "paper": ("verification.paper:verify_paper", "Check that an issued PDF is in a transparency log."),
+        "paper": ("verification.paper_log_proof:verify_paper", "Check that an issued PDF is in a transparency log."),
     },
 )
 @var_option

@@ -7,9 +7,9 @@ from typing import Any
 
 from suyton.client import Json, NoAnswer, Refused
 from suyton.demo.api_client import Site
-from suyton.domain.calendar import HANOI
-from suyton.domain.chains import parse_chain
+from suyton.domain.case_references import parse_chain
 from suyton.domain.errors import IdempotencyKeyReused
+from suyton.domain.working_days import HANOI
 from suyton.wording import Language, Wording
 
 STAGE_TIMEOUT_SECONDS = 60

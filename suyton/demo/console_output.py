@@ -9,12 +9,12 @@ from textwrap import wrap
 from suyton.client import Json, NoAnswer, Refused
 from suyton.demo.act_player import Echo, Overdue, StoryPlayer, explain_story_failure
 from suyton.demo.api_client import Site
-from suyton.demo.province import BAC_KAN
 from suyton.demo.province_file import read_province_file
-from suyton.demo.stories import second_round
+from suyton.demo.province_loading import BAC_KAN
+from suyton.demo.stories import unfinished_year_story
 from suyton.demo.stories.council_story import RECORDS_CLERK
-from suyton.demo.story import STORY_FILES, play_and_compare_story
 from suyton.demo.story_file import Story, read_story
+from suyton.demo.story_playback import STORY_FILES, play_and_compare_story
 from suyton.domain.movement.tasks import is_end_of_running_movement
 from suyton.wording import Language, Wording
 
@@ -89,7 +89,9 @@ class DemoTour:
 
         try:
             differences = play_and_compare_story(create_story_player(story.id), story)
-            second_round.play_year_leaving_open_tasks(create_story_player(second_round.STORY_ID), self._province)
+            unfinished_year_story.play_year_leaving_open_tasks(
+                create_story_player(unfinished_year_story.STORY_ID), self._province
+            )
         except (Refused, Overdue, NoAnswer) as error:
             self._print_line(explain_story_failure(error, self._wording, self._language))
             return False

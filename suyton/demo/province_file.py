@@ -7,10 +7,10 @@ from pathlib import Path
 
 from suyton.adapters.persistence.accounts.directory import Account
 from suyton.adapters.toml_reader import Section
-from suyton.domain.authority import REQUIRED_ROLES, Appointment, Assignment, Role
-from suyton.domain.calendar import start_of_day
+from suyton.domain.roles_and_permissions import REQUIRED_ROLES, Appointment, Assignment, Role
 from suyton.domain.rules.award_rules import UnitKind
 from suyton.domain.units.organisation import POSTS, Bloc, BlocYear, Council, Province, Seat, Unit, UnitName
+from suyton.domain.working_days import start_of_day
 
 ASSIGNABLE_ROLES = tuple(role.value for role in Role if role is not Role.PROCESS)
 

@@ -9,11 +9,11 @@ from typing import Any
 
 from suyton.client import Json
 from suyton.demo.act_player import StoryPlayer
-from suyton.demo.dossiers import Dossier, Fate
 from suyton.demo.province_file import ProvinceFile
+from suyton.demo.random_dossiers import Dossier, Fate
 from suyton.demo.unit_papers import ALL_NOMINEES_PHRASE, UnitPaper, get_officers_unit, render_unit_paper
-from suyton.domain.authority import Role
-from suyton.domain.chains import parse_chain
+from suyton.domain.case_references import parse_chain
+from suyton.domain.roles_and_permissions import Role
 
 SITTING_LEAD_TIME = timedelta(seconds=3)
 """The time until a sitting meets, short enough for the simulation to wait for it."""

@@ -9,8 +9,8 @@ from pathlib import Path
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.toml_reader import Section
 from suyton.demo.province_file import ProvinceFile
-from suyton.domain.authority import Role
 from suyton.domain.record.record import Attestation, Fact, Rating, RatingLevel
+from suyton.domain.roles_and_permissions import Role
 from suyton.ports import DocumentStore
 
 BAC_KAN_RECORDS = Path(__file__).with_name("bac_kan_records.toml")

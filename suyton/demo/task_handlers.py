@@ -8,8 +8,7 @@ from zlib import crc32
 
 from suyton.client import Json, Refused
 from suyton.demo.act_player import format_time_from_now, parse_utc_timestamp
-from suyton.demo.dossiers import Fate
-from suyton.demo.phases import Phase
+from suyton.demo.random_dossiers import Fate
 from suyton.demo.simulated_users import (
     SITTING_LEAD_TIME,
     Staff,
@@ -17,8 +16,9 @@ from suyton.demo.simulated_users import (
 )
 from suyton.demo.stories.bloc_story import upload_bloc_minutes
 from suyton.demo.stories.council_story import KEY_PASSWORD
-from suyton.domain.authority import Role
-from suyton.domain.calendar import HANOI
+from suyton.demo.year_phases import Phase
+from suyton.domain.roles_and_permissions import Role
+from suyton.domain.working_days import HANOI
 
 DAY = timedelta(days=1)
 ABSENT_MEMBERS = 2

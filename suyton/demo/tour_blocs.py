@@ -5,7 +5,7 @@ from itertools import chain
 
 from suyton.adapters.persistence.accounts.directory import Account
 from suyton.demo.province_file import Officer, ProvinceFile
-from suyton.domain.authority import Role
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.rules.award_rules import UnitKind
 from suyton.domain.units.organisation import Bloc, BlocYear, Unit
 

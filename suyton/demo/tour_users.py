@@ -9,17 +9,17 @@ from suyton.adapters.persistence.database import Database
 from suyton.client import Json, NoAnswer, Refused
 from suyton.demo.act_player import StoryPlayer, format_time_from_now
 from suyton.demo.api_client import Site
-from suyton.demo.phases import Phase
-from suyton.demo.proposals import open_round_with_cross_checks
-from suyton.demo.province import save_blocs_and_accounts
 from suyton.demo.province_file import ProvinceFile
+from suyton.demo.province_loading import save_blocs_and_accounts
 from suyton.demo.qualifying_facts import record_facts_for_award_conditions
+from suyton.demo.rounds_and_proposals import open_round_with_cross_checks
 from suyton.demo.simulated_users import Staff, build_task_case_path
 from suyton.demo.task_handlers import TASK_HANDLERS, TaskHandler
 from suyton.demo.tour_blocs import TOUR_BLOCS
 from suyton.demo.unit_papers import UnitPaper, get_officers_unit, render_unit_paper
 from suyton.demo.unprompted_acts import draft_decision
-from suyton.domain.authority import BLOC_ROLES, Role, extract_bloc_id
+from suyton.demo.year_phases import Phase
+from suyton.domain.roles_and_permissions import BLOC_ROLES, Role, extract_bloc_id
 from suyton.domain.task import Task
 from suyton.wording import Wording
 

@@ -6,12 +6,12 @@ from functools import cache
 from pathlib import Path
 
 from suyton.adapters.documents.letterheads import read_office_file
-from suyton.adapters.documents.rendering import TypstRenderer
+from suyton.adapters.documents.typst_rendering import TypstRenderer
 from suyton.demo.province_file import ProvinceFile
-from suyton.domain.authority import Role
-from suyton.domain.calendar import HANOI
 from suyton.domain.documents import DocumentKind
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.units.organisation import Unit
+from suyton.domain.working_days import HANOI
 from suyton.papers.letterheads import build_unit_issuing_body
 
 TEMPLATES = Path(__file__).with_name("papers")

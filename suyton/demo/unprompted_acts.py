@@ -6,12 +6,12 @@ from typing import Any
 
 from suyton.client import Json
 from suyton.demo.act_player import format_time_from_now
-from suyton.demo.dossiers import Fate
-from suyton.demo.phases import Phase
+from suyton.demo.random_dossiers import Fate
 from suyton.demo.simulated_users import SITTING_LEAD_TIME, Staff
-from suyton.domain.authority import Role
-from suyton.domain.calendar import format_official_date
+from suyton.demo.year_phases import Phase
 from suyton.domain.nomination.procedure import CONTESTABLE_STAGES, NominationStage
+from suyton.domain.roles_and_permissions import Role
+from suyton.domain.working_days import format_official_date
 
 MAX_NOMINATIONS_PER_LIST = 100
 

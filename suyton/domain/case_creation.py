@@ -12,20 +12,20 @@ from typing import Annotated, Any, ClassVar, Literal
 
 from suyton.domain import errors
 from suyton.domain.audit import HASHED_IF_SET
-from suyton.domain.authority import Actor
-from suyton.domain.calendar import HANOI
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.requests import Draft
 from suyton.domain.decision.state import CorrectedDetails, Decision, DecisionKind
-from suyton.domain.endpoint import EXAMPLE_ID, Endpoint, HasEndpoint, example_file
-from suyton.domain.nomination.incidents import CancellationGround
+from suyton.domain.endpoint_declaration import EXAMPLE_ID, Endpoint, HasEndpoint, example_file
+from suyton.domain.nomination.outcomes_and_incidents import CancellationGround
 from suyton.domain.request import Files, LookedUp, Reason, Request, Text, Year
+from suyton.domain.roles_and_permissions import Actor
 from suyton.domain.round.requests import LaunchYear, OpenRound
 from suyton.domain.rules.award_rules import Station, VoteBy
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.requests import Convene
 from suyton.domain.sitting.state import Guest, Sitting
 from suyton.domain.units.organisation import Council, Province
+from suyton.domain.working_days import HANOI
 
 _CHANGE_REFUSALS = (errors.NotAGrant, errors.NotARecipient, errors.AlreadyCancelled, errors.DossierDestroyed)
 

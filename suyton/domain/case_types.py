@@ -5,14 +5,14 @@ from typing import Any
 from urllib.parse import quote
 
 from suyton.domain.accounts import procedure as account_procedure
-from suyton.domain.decision import certificates, signing_assignments
 from suyton.domain.decision import procedure as decision_procedure
-from suyton.domain.endpoint import EXAMPLE_ID
+from suyton.domain.decision import signing_assignments, signing_certificates
+from suyton.domain.endpoint_declaration import EXAMPLE_ID
 from suyton.domain.features.exemplars import model as exemplar
 from suyton.domain.features.history_import import model as history_import
 from suyton.domain.features.webhooks import model as subscription
 from suyton.domain.movement import procedure as movement_procedure
-from suyton.domain.nomination import casework
+from suyton.domain.nomination import officer_assignment
 from suyton.domain.nomination import procedure as nomination_procedure
 from suyton.domain.procedure import Procedure
 from suyton.domain.record import fact_acts, linking
@@ -56,9 +56,9 @@ CASE_TYPES = {
     "province": CaseType((units_province_procedure.PROCEDURE,), "/provinces/{}", "bac-kan"),
     "account": CaseType((account_procedure.PROCEDURE,), "/people/{}", "van-thu"),
     "assignment": CaseType((signing_assignments.PROCEDURE,), "/assignments#{}", "a-1"),
-    "certificate": CaseType((certificates.PROCEDURE,), example_id="3b1f0c5e" * 8),
+    "certificate": CaseType((signing_certificates.PROCEDURE,), example_id="3b1f0c5e" * 8),
     "subscription": CaseType((subscription.PROCEDURE,), "/subscriptions/{}", "s-5f0c2b1e9a", has_tasks=True),
-    "casework": CaseType((casework.PROCEDURE,), "/nominations/{}", EXAMPLE_ID),
+    "casework": CaseType((officer_assignment.PROCEDURE,), "/nominations/{}", EXAMPLE_ID),
     "service": CaseType((), "/condition"),
 }
 """By the first part of a chain's id. `STATE_ROWS` in the persistence layer names their tables."""

@@ -3,7 +3,7 @@
 from collections import Counter
 from collections.abc import Mapping, Sequence
 
-from suyton.domain.names import canonicalize_name
+from suyton.domain.name_matching import canonicalize_name
 
 
 def group_namesakes(names_by_id: Mapping[str, str]) -> list[list[str]]:

@@ -13,9 +13,7 @@ from itertools import product
 from typing import Annotated, Any, get_args, get_origin
 
 from suyton.domain import errors
-from suyton.domain.authority import Actor, Role
 from suyton.domain.ballot.paper_count import PaperVotes
-from suyton.domain.calendar import to_local_date
 from suyton.domain.decision import requests as of_decision
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.state import Decision
@@ -23,6 +21,7 @@ from suyton.domain.documents import DocumentReference
 from suyton.domain.nomination import requests as of_nomination
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.request import LookedUp, Request, map_field_markers, map_input_field_types
+from suyton.domain.roles_and_permissions import Actor, Role
 from suyton.domain.round import requests as of_round
 from suyton.domain.round.paper_vote import list_possible_rows, list_replaceable_counts
 from suyton.domain.round.requests import score_sheets
@@ -31,6 +30,7 @@ from suyton.domain.round.state import BlocRound
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.sitting import requests as of_sitting
 from suyton.domain.sitting.state import Sitting
+from suyton.domain.working_days import to_local_date
 
 AnyCase = Nomination | BlocRound | Sitting | Decision
 

@@ -13,9 +13,9 @@ from typing import Any, ClassVar, Generic, Protocol, TypeVar
 
 from suyton.domain import errors
 from suyton.domain.audit import IN_PLACE_OF_FACT, INHERITED_FROM_FACT, INPUT_HASH_FACT, Entry
-from suyton.domain.authority import SYSTEM_ACTOR, Actor, Author, Capacity, Role
 from suyton.domain.documents import DocumentReference
 from suyton.domain.exception_kinds import Departure
+from suyton.domain.roles_and_permissions import SYSTEM_ACTOR, Actor, Author, Capacity, Role
 
 ActT = TypeVar("ActT", bound=StrEnum)
 StageT = TypeVar("StageT", bound=StrEnum)

@@ -6,7 +6,6 @@ from dataclasses import dataclass
 from datetime import datetime
 
 from suyton.domain.audit import SealedEntry
-from suyton.domain.authority import Role
 from suyton.domain.decision.procedure import (
     ENTRY_ANNULLED,
     ENTRY_CORRECTED,
@@ -15,6 +14,7 @@ from suyton.domain.decision.procedure import (
     RENUMBERED,
 )
 from suyton.domain.event import UNDO_ACT_BY_TAG, UNDO_TAGS
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.units import unit_procedure
 
 

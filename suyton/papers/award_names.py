@@ -7,7 +7,7 @@ from suyton.domain.decision.state import Recipient
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.rules.award_rules import AwardCategory
 from suyton.domain.rules.rulebook import AwardRule
-from suyton.papers.phrases import Content
+from suyton.papers.formatting import Content
 
 Honoured = Collection[Nomination | Recipient]
 

@@ -3,10 +3,10 @@
 from collections.abc import Callable, Iterable, Iterator, Sequence
 
 from suyton.domain.audit import Entry
-from suyton.domain.calendar import HANOI
 from suyton.domain.nomination.history.dossier_versions import list_rewordings
+from suyton.domain.working_days import HANOI
+from suyton.papers.formatting import Content
 from suyton.papers.issuing_office import IssuingOffice
-from suyton.papers.phrases import Content
 
 
 def build_case_history_paper(

@@ -8,19 +8,19 @@ border are taken from Art. 104 and are unconfirmed.
 from dataclasses import asdict
 from datetime import date
 
-from suyton.domain.calendar import format_official_date
 from suyton.domain.decision.state import Decision, Recipient
-from suyton.domain.names import strip_namesake_suffix
+from suyton.domain.name_matching import strip_namesake_suffix
 from suyton.domain.rules.award_rules import SubjectKind
 from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.working_days import format_official_date
 from suyton.papers.award_names import build_award_fields, format_award_name, format_granting_verb
-from suyton.papers.issuing_office import IssuingOffice
-from suyton.papers.phrases import (
+from suyton.papers.formatting import (
     Content,
     build_recipient_fields,
     build_verification_link_fields,
     list_signer_title_lines,
 )
+from suyton.papers.issuing_office import IssuingOffice
 
 
 def build_certificate_pages(

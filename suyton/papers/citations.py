@@ -12,13 +12,13 @@ from suyton.domain.audit import Entry
 from suyton.domain.citation_text import MAX_MERIT_LENGTH
 from suyton.domain.movement.state import Movement
 from suyton.domain.nomination.appraisal import list_decisive_findings
-from suyton.domain.nomination.recipient_line import is_division
+from suyton.domain.nomination.printed_recipient_line import is_division
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.nomination.summary import find_pass_with_unproven_conditions
 from suyton.domain.record.record import Answer, Verdict
 from suyton.domain.rules.award_rules import CommendationKind, SubjectKind
 from suyton.domain.rules.rulebook import Rulebook
-from suyton.papers.years import format_award_year, format_shared_award_year, format_year_span
+from suyton.papers.year_labels import format_award_year, format_shared_award_year, format_year_span
 
 _IN_MOVEMENTS = "Đã có thành tích xuất sắc trong phong trào thi đua năm {year}"
 _LEADS_MOVEMENT = "Đã dẫn đầu phong trào thi đua theo chuyên đề"

@@ -8,12 +8,12 @@ from collections.abc import Mapping, Sequence
 from datetime import date
 from unicodedata import normalize
 
-from suyton.domain.calendar import format_official_date
 from suyton.domain.decision.issuing import get_decision_date
 from suyton.domain.decision.printed_drafts import build_print_qr_url
 from suyton.domain.decision.state import NO_CORRECTIONS, CorrectedDetails, Decision, DecisionKind, Recipient
 from suyton.domain.documents import DocumentKind
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
+from suyton.domain.working_days import format_official_date
 from suyton.papers.award_names import (
     Honoured,
     build_award_fields,
@@ -21,8 +21,7 @@ from suyton.papers.award_names import (
     format_award_in_sentence,
     format_granting_verb,
 )
-from suyton.papers.issuing_office import IssuingOffice
-from suyton.papers.phrases import (
+from suyton.papers.formatting import (
     Content,
     build_correction_fields,
     build_recipient_fields,
@@ -34,6 +33,7 @@ from suyton.papers.phrases import (
     list_signer_title_lines,
     spell_vnd_amount,
 )
+from suyton.papers.issuing_office import IssuingOffice
 
 _SUBJECT_PREFIX_PATTERN = re.compile(r"^(\s*(về việc|v/v)[\s:]+)+", re.IGNORECASE)
 """The template prints “Về việc” itself, so a typed one is removed from the subject."""

@@ -8,11 +8,11 @@ from collections.abc import Mapping
 from dataclasses import asdict, dataclass, field, replace
 from datetime import date
 
-from suyton.domain.calendar import format_official_date
 from suyton.domain.decision.state import GOLDEN_BOOK_SERIES, DecisionKind
 from suyton.domain.errors import BasesMissing, PeriodReversed, SymbolFaulty
 from suyton.domain.units.document_settings import OwnBasis, OwnOffice, PrintShift
 from suyton.domain.units.organisation import Province
+from suyton.domain.working_days import format_official_date
 
 PARTY_COMMITTEE_BY_KIND = {"tỉnh": "Tỉnh ủy", "thành phố": "Thành ủy"}
 HEAD_TITLES = {

@@ -3,8 +3,8 @@
 import re
 from dataclasses import replace
 
-from suyton.domain.names import split_commune_name
-from suyton.domain.nomination.recipient_line import is_division
+from suyton.domain.name_matching import split_commune_name
+from suyton.domain.nomination.printed_recipient_line import is_division
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.record.identity import strip_collective_words
 from suyton.domain.rules.award_rules import NON_UNIT_SUBJECT_KINDS, SubjectKind, UnitKind

@@ -8,21 +8,21 @@ from dataclasses import replace
 
 from suyton.domain.ballot.ballot import LineResult
 from suyton.domain.ballot.paper_count import list_confirmed_counts
-from suyton.domain.calendar import format_official_date, to_local_date
 from suyton.domain.nomination.procedure import DECIDED_STAGES, NominationStage
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.rules.award_rules import SubjectKind
 from suyton.domain.sitting.minutes import build_sitting_minutes
 from suyton.domain.sitting.state import Sitting
+from suyton.domain.working_days import format_official_date, to_local_date
 from suyton.papers.council_minutes import name_proceedings
-from suyton.papers.issuing_office import IssuingOffice
-from suyton.papers.phrases import (
+from suyton.papers.formatting import (
     AwardNamesByCaseId,
     Content,
     LabelLookup,
     format_two_digits,
     format_winning_rows,
 )
+from suyton.papers.issuing_office import IssuingOffice
 
 _RECOMMENDED_STAGES = DECIDED_STAGES | {
     NominationStage.IN_COUNCIL,  # the result has not reached it yet

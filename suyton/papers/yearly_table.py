@@ -2,9 +2,9 @@
 
 from datetime import date
 
-from suyton.domain.ministry_tables import CategoryCounts, YearlyTable, get_reporting_period
+from suyton.domain.ministry_report_tables import CategoryCounts, YearlyTable, get_reporting_period
+from suyton.papers.formatting import Content
 from suyton.papers.issuing_office import IssuingOffice
-from suyton.papers.phrases import Content
 
 HONOURS = {"rows_by": "Đối tượng, phương thức", "left_out": ""}
 MOVEMENTS = {

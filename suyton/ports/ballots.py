@@ -5,10 +5,10 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Protocol
 
-from suyton.domain.authority import Actor
 from suyton.domain.ballot.ballot import Ballot, BallotReceipt, Choice, Choices, Tally, Turnout
-from suyton.domain.ballot.box import BoxStatus, OwnerState
 from suyton.domain.ballot.published_count import PublishedBallotPaper, PublishedCount
+from suyton.domain.ballot.vote_progress import BoxStatus, OwnerState
+from suyton.domain.roles_and_permissions import Actor
 
 
 @dataclass(frozen=True)

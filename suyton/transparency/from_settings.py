@@ -3,10 +3,10 @@
 from pathlib import Path
 
 from suyton import secret_file
-from suyton.domain.text.urls import remove_credentials
+from suyton.domain.text.url_redaction import remove_credentials
 from suyton.settings import Settings, SettingsFault
+from suyton.transparency.merkle_tree import ProofFault
 from suyton.transparency.signed_notes import LOG, SigningKey, Verifier
-from suyton.transparency.tree import ProofFault
 from suyton.transparency.witness_client import LogKeys, Witness
 
 

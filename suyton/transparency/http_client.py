@@ -3,7 +3,7 @@
 import http.client
 from urllib.parse import urlsplit
 
-from suyton.transparency.tree import ProofFault
+from suyton.transparency.merkle_tree import ProofFault
 
 DEFAULT_TIMEOUT_SECONDS = 30.0
 

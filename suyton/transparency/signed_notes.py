@@ -17,7 +17,7 @@ from cryptography.exceptions import InvalidSignature
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey, Ed25519PublicKey
 from cryptography.hazmat.primitives.asymmetric.mldsa import MLDSA44PublicKey
 
-from suyton.transparency.tree import MerkleTree, ProofFault
+from suyton.transparency.merkle_tree import MerkleTree, ProofFault
 
 LOG = 1
 """The key type of a log, which signs the text with Ed25519."""

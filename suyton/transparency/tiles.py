@@ -3,7 +3,7 @@
 import re
 
 from suyton.transparency.http_client import send_http_request
-from suyton.transparency.tree import HASHES_PER_TILE, Hashes, ProofFault, ReadTile
+from suyton.transparency.merkle_tree import HASHES_PER_TILE, Hashes, ProofFault, ReadTile
 
 HASH_BYTES = 32
 

@@ -11,6 +11,7 @@ from dataclasses import dataclass
 from typing import Self
 
 from suyton.transparency.http_client import check_http_url, send_http_request
+from suyton.transparency.merkle_tree import MerkleTree, ProofFault
 from suyton.transparency.signed_notes import (
     LOG,
     Checkpoint,
@@ -21,7 +22,6 @@ from suyton.transparency.signed_notes import (
     encode_hash_lines,
     parse_unsigned_int,
 )
-from suyton.transparency.tree import MerkleTree, ProofFault
 
 WITNESS_TIMEOUT_SECONDS = 3.0
 """Short, since an act may be waiting and a checkpoint is valid without a witness."""

@@ -13,6 +13,7 @@ from pathlib import Path
 from typing import Any, Self
 
 from suyton import secret_file
+from suyton.transparency.merkle_tree import EMPTY_ROOT, Hashes, MerkleTree, ProofFault, check_consistency_proof
 from suyton.transparency.signed_notes import (
     LOG,
     WITNESS,
@@ -24,7 +25,6 @@ from suyton.transparency.signed_notes import (
     parse_unsigned_int,
 )
 from suyton.transparency.tiles import fetch_url, make_tile_fetcher
-from suyton.transparency.tree import EMPTY_ROOT, Hashes, MerkleTree, ProofFault, check_consistency_proof
 
 
 @dataclass(frozen=True)

@@ -9,7 +9,7 @@ from babel import Locale
 from babel.dates import format_date, format_datetime
 from babel.numbers import format_decimal
 
-from suyton.domain.calendar import HANOI
+from suyton.domain.working_days import HANOI
 
 Language = Literal["vi", "en"]
 

@@ -2,7 +2,7 @@
 
 from collections.abc import Mapping
 
-from suyton.domain.rules.edition import Stated
+from suyton.domain.rules.pack_display import Stated
 from suyton.wording.locale_formats import Language
 from suyton.wording.wording import Wording
 

@@ -33,7 +33,7 @@ from suyton.wording.locale_formats import (
     format_local_time,
     format_time_with_weekday,
 )
-from suyton.wording.stored_reasons import parse_system_written_reason
+from suyton.wording.system_reason_parsing import parse_system_written_reason
 
 LANGUAGES: tuple[Language, ...] = ("vi", "en")
 """Vietnamese comes first because it is the default."""

@@ -5,8 +5,8 @@ from dataclasses import replace
 import pytest
 from temporalio.exceptions import ApplicationError
 
-from activities.ballots import BallotActivities, BallotCount
-from activities.failures import find_refusal_in_causes
+from activities.ballot_boxes import BallotActivities, BallotCount
+from activities.error_conversion import find_refusal_in_causes
 from suyton.adapters.persistence.database import Database
 from suyton.domain.ballot.ballot import BallotStage, Choice
 from suyton.domain.errors import TooManyVotes, WrongStage

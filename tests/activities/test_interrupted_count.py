@@ -5,7 +5,7 @@ from dataclasses import replace
 
 import pytest
 
-from activities.ballots import BallotActivities, BallotCount, BoxAct
+from activities.ballot_boxes import BallotActivities, BallotCount, BoxAct
 from suyton.adapters.ballot_encryption.sealed_box import encrypt_ballot_paper
 from suyton.adapters.persistence.database import Database
 from suyton.domain.ballot.ballot import BallotStage, Choice, Choices

@@ -38,7 +38,7 @@ async def service(tmp_path):
 def cost(service, monkeypatch):
     """Give the statements and the trips of the request that got this answer."""
     monkeypatch.setattr("suyton.adapters.rules.archived_rulebooks.CACHE_MAX_AGE_SECONDS", 3600)
-    monkeypatch.setattr("api.web.auth.identity.LAST_USE_UPDATE_INTERVAL", timedelta(days=1))
+    monkeypatch.setattr("api.web.auth.authentication.LAST_USE_UPDATE_INTERVAL", timedelta(days=1))
     counts = defaultdict(Counter)
     run_sync = to_thread.run_sync
     engine = service.database.engine

@@ -5,7 +5,7 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 
-from api.web.auth.identity import SESSION_COOKIE
+from api.web.auth.authentication import SESSION_COOKIE
 from suyton.adapters.persistence.database import Database
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.procedure import CaseT, Step

@@ -7,7 +7,7 @@ import asyncio
 
 import pytest
 
-from suyton.demo.story import play_story_and_print_result
+from suyton.demo.story_playback import play_story_and_print_result
 
 pytestmark = pytest.mark.slow
 

@@ -28,7 +28,7 @@ REFUSALS_BY_REASON = {
         "file_missing",
         "missing act_parsing",
         "missing act_submission agency_id",
-        "missing certificates holder",
+        "missing signing_certificates holder",
         "missing form_parsing",
         "missing subject_records earlier_id",
         "missing subject_records unit_id",
@@ -51,7 +51,7 @@ REFUSALS_BY_REASON = {
         "fact_refused",
         "list_faulty",
         "missing bulk_acts remark",
-        "missing proposal_input subject_name",
+        "missing proposal_validation subject_name",
         "missing proposals achievement",
         "missing units decision_number",
         "missing signing_assignments number",
@@ -80,8 +80,8 @@ REFUSALS_BY_REASON = {
         "FormErrors",
         "draft_too_long",
         "key_missing",
-        "missing citations chosen",
-        "missing amendments",
+        "missing citation_editing chosen",
+        "missing corrections_and_cancellations",
         "missing signing sha256",
         "missing signing words",
         "no_points_typed",
@@ -103,16 +103,16 @@ REFUSALS_BY_REASON = {
         "too_many_ticked",
     ],
     "The API warns instead, because it accepts every request that a release accepted.": [
-        "missing returned_dossiers reason",
-        "missing proposal_input occupation",
-        "missing proposal_input summary",
+        "missing returned_dossier_warnings reason",
+        "missing proposal_validation occupation",
+        "missing proposal_validation summary",
     ],
     "The API lacks this rule, in whole or in part. This group must only shrink.": [
         "in_capitals",  # It warns of a nominee's name, but not of a corrected one, a unit's or an account's.
-        "missing citations merit",
+        "missing citation_editing merit",
         "missing exemplars",  # It accepts a figure or a step without a name.
-        "missing paper_entries print_version",  # It takes the print that the scan shows, or else guesses.
-        "missing proposal_input state_order",
+        "missing hand_signed_entry print_version",  # It takes the print that the scan shows, or else guesses.
+        "missing proposal_validation state_order",
         "nobody_present",  # With `postpone_to`, it postpones the sitting.
         "unit_reason_missing",  # It needs no reason to adopt a self-score that was raised after its cross-check.
     ],

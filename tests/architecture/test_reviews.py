@@ -11,7 +11,7 @@ pytestmark = pytest.mark.slow  # parsing the whole source takes seconds
 
 COMPARING = {
     "api/pages/base/review_step.py",
-    "api/pages/decisions/paper_entries.py",  # by the hash of the print
+    "api/pages/decisions/hand_signed_entry.py",  # by the hash of the print
 }
 
 

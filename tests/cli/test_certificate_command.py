@@ -6,8 +6,8 @@ import pytest
 
 from suyton.__main__ import run
 from suyton.adapters.persistence.database import Database
-from suyton.demo import province
-from suyton.demo.keys import build_certificate_path, create_demo_keys_and_ca
+from suyton.demo import province_loading
+from suyton.demo.signing_keys import build_certificate_path, create_demo_keys_and_ca
 from tests.factories.databases import QUICK_HASHER
 from tests.support.papers.pki import VALID_FROM, Authority, write_trust
 
@@ -23,7 +23,7 @@ def file(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     url = f"sqlite:///{tmp_path / 'register.db'}"
     with Database.connect(url, hasher=QUICK_HASHER) as database:
         database.migrate()
-        province.load_province_file(database)
+        province_loading.load_province_file(database)
     monkeypatch.setenv("SUYTON_DATABASE_URL", url)
     keys = tmp_path / "keys"
     create_demo_keys_and_ca(keys, tmp_path / "trust", {"pho-chu-tich": "Phó Chủ tịch"})

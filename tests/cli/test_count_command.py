@@ -13,7 +13,11 @@ from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
 from suyton.__main__ import run
-from suyton.adapters.ballot_encryption.count_file import CountFileFault, parse_count_text, serialize_published_count
+from suyton.adapters.ballot_encryption.published_count_file import (
+    CountFileFault,
+    parse_count_text,
+    serialize_published_count,
+)
 from suyton.domain.ballot.published_count import PublishedCount, verify_published_count
 from suyton.wording import LANGUAGES
 from tests.support.counts import build_published_count_from_letters, fake_paper_hash, with_votes

@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from suyton.__main__ import run
-from suyton.adapters.documents.store import FolderStore
+from suyton.adapters.documents.folder_store import FolderStore
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.maintenance.schema_migration import migrate_schema
 from tests.cli.backups import back_up, note, read_stored_words

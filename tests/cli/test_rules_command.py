@@ -10,7 +10,7 @@ import pytest
 
 from suyton.__main__ import run
 from suyton.adapters.rules import RulePacks
-from suyton.adapters.rules.descriptions import describe_edition
+from suyton.adapters.rules.provision_descriptions import describe_edition
 from suyton.cli.rules import RulePrinter
 from suyton.wording import LANGUAGES
 from tests.adapters.rules.own_awards import write_rules

@@ -13,7 +13,7 @@ from urllib.parse import quote
 import pytest
 from botocore.config import Config
 
-from api.features.single_sign_on.flow import ProviderRefused, start_authorization
+from api.features.single_sign_on.openid_flow import ProviderRefused, start_authorization
 from api.features.single_sign_on.service import OpenIdProvider
 from suyton.__main__ import run
 from suyton.adapters.documents.from_settings import build_document_store

@@ -13,7 +13,7 @@ import pytest
 from suyton.__main__ import run
 from suyton.client import Suyton
 from suyton.client.connection import ServiceConnection
-from suyton.domain.calendar import HANOI
+from suyton.domain.working_days import HANOI
 from tests.api.callers import MERIT, sign_in_client
 from tests.environments.province import PASSWORD
 from tests.environments.service import Service

@@ -6,7 +6,7 @@ import time
 from datetime import datetime
 from pathlib import Path
 
-from suyton.domain.calendar import HANOI
+from suyton.domain.working_days import HANOI
 
 parser = argparse.ArgumentParser(prog="python -m tests.clock", description=__doc__)
 parser.add_argument(

@@ -8,12 +8,12 @@ from functools import partial
 from suyton.client import Refused
 from suyton.demo.act_player import StoryPlayer, format_time_from_now
 from suyton.demo.api_client import Site
-from suyton.demo.phases import Phase
-from suyton.demo.province import DEMO_PROVINCE_FILES
 from suyton.demo.province_file import read_province_file
+from suyton.demo.province_loading import DEMO_PROVINCE_FILES
 from suyton.demo.simulated_users import Staff, build_task_case_path
 from suyton.demo.task_handlers import DAY, TASK_HANDLERS
 from suyton.demo.unprompted_acts import convene_sittings, draft_decisions
+from suyton.demo.year_phases import Phase
 from suyton.domain.nomination.procedure import CLOSED_STAGES
 
 

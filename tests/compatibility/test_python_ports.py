@@ -6,9 +6,9 @@ import httpx
 import pytest
 from temporalio.converter import DataConverter
 
-from activities.cases import CaseActivities
+from activities.case_storage import CaseActivities
 from api.app import create_app
-from suyton.adapters.documents.decision_papers import DecisionRenderer
+from suyton.adapters.documents.decision_pdf_rendering import DecisionRenderer
 from suyton.adapters.documents.from_settings import build_document_store
 from suyton.adapters.documents.signing.signer import PadesSigner
 from suyton.adapters.payloads.rules_by_hash import RulesByHashCodec

@@ -2,8 +2,8 @@
 
 import pytest
 
-from suyton.adapters.documents.rendering import TypstRenderer
-from suyton.adapters.documents.templates_folder import BUILT_IN_TEMPLATES_DIR
+from suyton.adapters.documents.template_overrides import BUILT_IN_TEMPLATES_DIR
+from suyton.adapters.documents.typst_rendering import TypstRenderer
 from suyton.domain.errors import TemplateFailed
 from tests.compatibility.released_code import RELEASES, check_out_release, mark_all_but_latest
 from tests.papers.before_decision import EARLIER

@@ -19,8 +19,8 @@ import pytest
 
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.rules import RulePacks
-from suyton.domain.calendar import HANOI
 from suyton.domain.nomination.procedure import CLOSED_STAGES
+from suyton.domain.working_days import HANOI
 from suyton.process import find_free_port
 from suyton.version import VERSION
 from tests.adapters.persistence.plain_sql import read_column

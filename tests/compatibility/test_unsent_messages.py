@@ -11,7 +11,7 @@ from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.round.procedure import RoundStage
 from suyton.domain.rules.rulebook import CandidateRule
 from suyton.domain.sitting.procedure import SittingStage
-from suyton.domain.unsent_messages import (
+from suyton.domain.upgrade_message_recovery import (
     list_unsent_acts_of_decision,
     list_unsent_acts_of_round,
     list_unsent_acts_of_sitting,

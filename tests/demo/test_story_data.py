@@ -7,9 +7,9 @@ import pytest
 from suyton.adapters.toml_reader import DataFileFault
 from suyton.demo.stories.bloc_story import DOSSIER_PAPER_KINDS, build_nomination_id, build_scripted_voter_choices
 from suyton.demo.stories.council_story import build_member_choices
-from suyton.demo.stories.second_round import CULTURE, ECONOMY, INTERNAL_AFFAIRS
-from suyton.demo.story import STORY_FILES
+from suyton.demo.stories.unfinished_year_story import CULTURE, ECONOMY, INTERNAL_AFFAIRS
 from suyton.demo.story_file import read_story
+from suyton.demo.story_playback import STORY_FILES
 from tests.environments.province import province_file
 
 FILE = STORY_FILES["bac-kan-2023"]

@@ -17,13 +17,13 @@ from suyton.client import Json
 from suyton.demo.act_player import StoryPlayer
 from suyton.demo.api_client import Site
 from suyton.demo.console_output import DemoTour, Stopped
-from suyton.demo.province import BAC_KAN
 from suyton.demo.province_file import read_province_file
+from suyton.demo.province_loading import BAC_KAN
 from suyton.demo.stories.council_story import STANDING_OFFICER
-from suyton.demo.stories.second_round import STORY_ID, play_year_leaving_open_tasks
-from suyton.demo.story import STORY_FILES, play_story_and_print_result
+from suyton.demo.stories.unfinished_year_story import STORY_ID, play_year_leaving_open_tasks
 from suyton.demo.story_comparison import list_story_differences
 from suyton.demo.story_file import Story, read_story
+from suyton.demo.story_playback import STORY_FILES, play_story_and_print_result
 from tests.api.callers import MERIT, format_days_ahead
 from tests.demo.api_route import Users, find_route_name, run_from_root
 from tests.environments.demonstration import DEMO_URLS, Played

@@ -9,7 +9,7 @@ from datetime import datetime, timedelta
 import httpx
 import pytest
 
-from suyton.domain.calendar import HANOI
+from suyton.domain.working_days import HANOI
 from tests.api.callers import KINDS, MERIT, format_days_ahead
 from tests.demo.api_route import Users
 from tests.environments.province import get_this_year

@@ -5,13 +5,12 @@ from typing import Any, NamedTuple
 
 from suyton.domain.accounts.procedure import PROCEDURE as OF_PEOPLE
 from suyton.domain.accounts.procedure import PersonAct, PersonStage
-from suyton.domain.authority import Role
-from suyton.domain.decision import certificates, signing_assignments
 from suyton.domain.decision import procedure as decision_procedure
+from suyton.domain.decision import signing_assignments, signing_certificates
 from suyton.domain.decision import state as decision_state
-from suyton.domain.decision.certificates import CertificateAct, CertificateStage
 from suyton.domain.decision.procedure import DecisionAct, DecisionStage
 from suyton.domain.decision.signing_assignments import AssignmentAct, AssignmentStage
+from suyton.domain.decision.signing_certificates import CertificateAct, CertificateStage
 from suyton.domain.features.exemplars import model as exemplar
 from suyton.domain.features.exemplars.model import ExemplarAct, ExemplarStage
 from suyton.domain.features.history_import import model as history_import
@@ -20,7 +19,7 @@ from suyton.domain.features.webhooks import model as subscription
 from suyton.domain.features.webhooks.model import SubscriptionAct, SubscriptionStage
 from suyton.domain.movement import procedure as movement_procedure
 from suyton.domain.movement.procedure import MovementAct, MovementStage
-from suyton.domain.nomination import casework
+from suyton.domain.nomination import officer_assignment
 from suyton.domain.nomination import procedure as nomination_procedure
 from suyton.domain.nomination import state as nomination_state
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
@@ -29,13 +28,14 @@ from suyton.domain.record import fact_acts as fact_keeping
 from suyton.domain.record import linking
 from suyton.domain.record.fact_acts import FactAct, FactStanding, YearAct, YearStatus
 from suyton.domain.record.linking import RecordAct, RecordLinkStatus
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.round import procedure as round_procedure
 from suyton.domain.round import state as round_state
 from suyton.domain.round.procedure import RoundAct, RoundStage
 from suyton.domain.sitting.procedure import PROCEDURE, SittingAct, SittingStage
 from suyton.domain.sitting.state import build_role_scopes
 from suyton.domain.units import blocs, province_settings, unit_procedure
-from suyton.domain.units import changes as unit_changes
+from suyton.domain.units import lifecycle as unit_changes
 from suyton.domain.units import province_procedure as units_province_procedure
 from suyton.domain.units.blocs import BlocAct, BlocYearStage
 from suyton.domain.units.province_procedure import ProvinceAct, ProvinceStage
@@ -57,7 +57,7 @@ AT_NOMINATION = nomination_state.build_role_scopes(cases.build_nomination(), cas
 AT_ROUND = round_state.build_role_scopes(cases.build_round(), UNIT)
 AT_DECISION = {**decision_state.build_role_scopes(cases.build_decision()), Role.DRAFT_REVIEWER: cases.BODY}
 AT_ASSIGNMENT = signing_assignments.build_role_scopes(cases.build_assignment(), "so-noi-vu")
-AT_CERTIFICATE = certificates.build_role_scopes(cases.bound_certificate())
+AT_CERTIFICATE = signing_certificates.build_role_scopes(cases.bound_certificate())
 AT_RECORD = fact_keeping.build_role_scopes(cases.subject())
 ADMINISTRATION = {Role.ADMINISTRATOR: cases.PROVINCE}
 KEEPERS = unit_changes.build_role_scopes(cases.BODY, cases.PROVINCE)
@@ -69,7 +69,7 @@ CASE_TYPES = {
     "sitting": CaseType(PROCEDURE, SittingAct, SittingStage, build_role_scopes(cases.build_sitting())),
     "decision": CaseType(decision_procedure.PROCEDURE, DecisionAct, DecisionStage, AT_DECISION),
     "assignment": CaseType(signing_assignments.PROCEDURE, AssignmentAct, AssignmentStage, AT_ASSIGNMENT),
-    "certificate": CaseType(certificates.PROCEDURE, CertificateAct, CertificateStage, AT_CERTIFICATE),
+    "certificate": CaseType(signing_certificates.PROCEDURE, CertificateAct, CertificateStage, AT_CERTIFICATE),
     "subscription": CaseType(subscription.PROCEDURE, SubscriptionAct, SubscriptionStage, ADMINISTRATION),
     "province": CaseType(
         units_province_procedure.PROCEDURE,
@@ -84,7 +84,9 @@ CASE_TYPES = {
     "history_import": CaseType(history_import.PROCEDURE, ImportAct, ImportStage, {Role.STANDING_OFFICER: cases.BODY}),
     "unit": CaseType(unit_procedure.PROCEDURE, UnitAct, UnitStage, KEEPERS),
     "bloc": CaseType(blocs.PROCEDURE, BlocAct, BlocYearStage, KEEPERS),
-    "casework": CaseType(casework.PROCEDURE, casework.CaseworkAct, casework.CaseworkStage, BODY_AND_UNIT),
+    "casework": CaseType(
+        officer_assignment.PROCEDURE, officer_assignment.CaseworkAct, officer_assignment.CaseworkStage, BODY_AND_UNIT
+    ),
     "exemplar": CaseType(exemplar.PROCEDURE, ExemplarAct, ExemplarStage, BODY_AND_UNIT),
     "movement": CaseType(movement_procedure.PROCEDURE, MovementAct, MovementStage, BODY_AND_UNIT),
 }

@@ -5,10 +5,9 @@ from dataclasses import replace
 from datetime import UTC, date, datetime, timedelta
 from decimal import Decimal
 
-from suyton.domain.authority import Actor, Appointment, Assignment, Role
 from suyton.domain.ballot.ballot import AwardBallotRule, Ballot, Candidate, Choice, Ranking, Tally, Voter, tally_ballot
-from suyton.domain.decision.certificates import BoundCertificate, Certificate
 from suyton.domain.decision.procedure import DecisionStage
+from suyton.domain.decision.signing_certificates import BoundCertificate, Certificate
 from suyton.domain.decision.state import Decision, Recipient
 from suyton.domain.documents import DocumentReference
 from suyton.domain.nomination.procedure import NominationStage
@@ -16,6 +15,7 @@ from suyton.domain.nomination.state import Nomination
 from suyton.domain.procedure import Act, CaseT, Step
 from suyton.domain.record.fact_acts import Subject
 from suyton.domain.request import Request
+from suyton.domain.roles_and_permissions import Actor, Appointment, Assignment, Role
 from suyton.domain.round.procedure import RoundStage
 from suyton.domain.round.score_table import ScoreLine
 from suyton.domain.round.state import BlocRound

@@ -2,12 +2,12 @@
 
 from collections.abc import Sequence
 
-from suyton.domain.authority import SYSTEM_ACTOR, Actor, Assignment
 from suyton.domain.decision.issuing import record_numbered_paper, with_signing_capacity
 from suyton.domain.decision.requests import DrawnPaper, Number, Prepare, Sign
 from suyton.domain.decision.state import Decision, Recipient
 from suyton.domain.documents import DocumentReference
 from suyton.domain.procedure import Step
+from suyton.domain.roles_and_permissions import SYSTEM_ACTOR, Actor, Assignment
 from tests.domain.cases import NOW, apply_request, build_act, build_document
 from tests.support.acting import act_of
 

@@ -2,8 +2,8 @@
 
 from dataclasses import replace
 
-from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import Choice
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.sitting.procedure import SittingStage
 from tests.domain.cases import build_actor, build_council_member, build_sitting
 

@@ -7,12 +7,12 @@ from itertools import product
 
 import pytest
 
-from suyton.domain.authority import BLOC_ROLES, SYSTEM_ACTOR, Actor, Appointment, Role
 from suyton.domain.errors import NotAuthorised, ReasonMissing, WrongStage
 from suyton.domain.nomination import procedure as nomination_procedure
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.requests import Refuse
 from suyton.domain.nomination.state import build_role_scopes
+from suyton.domain.roles_and_permissions import BLOC_ROLES, SYSTEM_ACTOR, Actor, Appointment, Role
 from tests.domain import cases
 from tests.domain.authority_table import TABLES
 from tests.domain.case_types import CASE_TYPES

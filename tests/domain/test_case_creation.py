@@ -5,9 +5,9 @@ from datetime import UTC, datetime
 import pytest
 
 from suyton.domain import case_creation
-from suyton.domain.authority import Actor
 from suyton.domain.decision.state import CorrectedDetails
-from suyton.domain.nomination.incidents import CancellationGround
+from suyton.domain.nomination.outcomes_and_incidents import CancellationGround
+from suyton.domain.roles_and_permissions import Actor
 from suyton.domain.sitting.state import Guest
 
 AT = datetime(2030, 1, 5, 10, tzinfo=UTC)

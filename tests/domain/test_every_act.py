@@ -12,14 +12,14 @@ from typing import Any
 import pytest
 
 from suyton.adapters.rules import RulePacks
-from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.errors import DomainError
-from suyton.domain.nomination.list_acts import ListAct
+from suyton.domain.nomination.acts_from_other_cases import ListAct
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.requests import PassAppraisal, Propose
 from suyton.domain.nomination.signalled_acts import SIGNALLED_ACTS, SignalledAct, record_act_from_other_case
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.request import get_request_name
+from suyton.domain.roles_and_permissions import SYSTEM_ACTOR, Role
 from suyton.domain.rules.rulebook import Rulebook
 from tests.domain import cases
 from tests.domain.cases import apply_request, build_act

@@ -7,16 +7,16 @@ from hypothesis import Phase, settings
 from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, initialize, invariant, precondition, rule
 
-from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import Choice
 from suyton.domain.decision.printed_drafts import extract_print_content
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.state import DecisionKind
 from suyton.domain.errors import DomainError
 from suyton.domain.nomination import requests as on_case
-from suyton.domain.nomination.incidents import HoldConclusion
+from suyton.domain.nomination.outcomes_and_incidents import HoldConclusion
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.state import Nomination
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.rules.award_rules import Station
 from suyton.domain.rules.policies import Silence
 from suyton.domain.sitting.procedure import SittingStage

@@ -5,16 +5,16 @@ from dataclasses import replace
 
 import pytest
 
-from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.ballot.ballot import LineResult
 from suyton.domain.decision import outgoing_signals as decision_signals
 from suyton.domain.decision.procedure import DecisionStage
-from suyton.domain.nomination.incidents import Hold, HoldCause, Outcome
-from suyton.domain.nomination.list_acts import AddressedAct
+from suyton.domain.nomination.acts_from_other_cases import AddressedAct
+from suyton.domain.nomination.outcomes_and_incidents import Hold, HoldCause, Outcome
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.signalled_acts import record_act_from_other_case
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.procedure import Step
+from suyton.domain.roles_and_permissions import SYSTEM_ACTOR
 from suyton.domain.round import outgoing_signals as round_signals
 from suyton.domain.round.procedure import RoundStage
 from suyton.domain.sitting import outgoing_signals as sitting_signals

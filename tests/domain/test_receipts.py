@@ -6,9 +6,9 @@ from datetime import timedelta
 import pytest
 
 from suyton.domain.audit import Entry, SealedEntry
-from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.ballot.ballot import BallotReceipt
 from suyton.domain.ballot.published_count import CAST_TAG, build_ballot_receipt, list_own_ballot_receipts
+from suyton.domain.roles_and_permissions import Actor, Appointment, Role
 from tests.adapters.persistence.samples import LONG_AGO, NOW, add_to_now, build_actor_with_roles, build_officer
 
 

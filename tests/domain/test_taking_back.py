@@ -4,13 +4,13 @@ from dataclasses import replace
 
 import pytest
 
-from suyton.domain.authority import Role
+from suyton.domain.case_messages import LIST_SIGNALS
 from suyton.domain.errors import ActedOnSince
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.requests import TakeBack
 from suyton.domain.nomination.transitions import apply_nomination_act
 from suyton.domain.procedure import Act
-from suyton.domain.signals import LIST_SIGNALS
+from suyton.domain.roles_and_permissions import Role
 from tests.domain import cases
 from tests.domain.authority_table import FINAL_ACTS
 from tests.domain.case_types import CASE_TYPES

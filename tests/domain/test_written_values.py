@@ -4,7 +4,7 @@ from datetime import date
 
 import pytest
 
-from suyton.domain.features.history_import.phrases import read_rating, read_years
+from suyton.domain.features.history_import.phrase_parsing import read_rating, read_years
 from suyton.domain.text.date_parsing import read_birth
 from suyton.domain.text.job_titles import guess_occupation
 from suyton.domain.text.parse_results import Empty, Guessed, NotUnderstood, Read

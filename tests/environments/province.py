@@ -6,12 +6,12 @@ tests/seed-data.md says who its logins, blocs and units are.
 from datetime import datetime
 from functools import cache
 
-from api.services.years import get_year_under_review
+from api.services.default_years import get_year_under_review
 from suyton.adapters.rules import RulePacks
 from suyton.demo.province_file import ProvinceFile, read_province_file
-from suyton.domain.authority import Actor
-from suyton.domain.calendar import HANOI
+from suyton.domain.roles_and_permissions import Actor
 from suyton.domain.units.derived_roles import derive_bloc_roles
+from suyton.domain.working_days import HANOI
 
 PASSWORD = "suyton-demo"
 """What every account of the demonstration signs in with."""
@@ -20,7 +20,7 @@ PASSWORD = "suyton-demo"
 @cache
 def province_file() -> ProvinceFile:
     """The demonstration province as its file gives it."""
-    from suyton.demo.province import BAC_KAN  # loads SQLAlchemy, which tests of the domain do not need
+    from suyton.demo.province_loading import BAC_KAN  # loads SQLAlchemy, which tests of the domain do not need
 
     return read_province_file(BAC_KAN)
 

@@ -10,7 +10,7 @@ from fastapi import FastAPI
 from temporalio.client import Client
 
 from api.app import create_app
-from api.services.temporal.lost_acts import LossWatch
+from api.services.temporal.lost_act_detection import LossWatch
 from api.services.temporal.reconciler import Reconciler
 from suyton.adapters.ballot_encryption.from_settings import build_ballot_key_store
 from suyton.adapters.documents.from_settings import build_document_store

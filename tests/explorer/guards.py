@@ -1,7 +1,7 @@
 """The refusals that need a second case, and that the repository or an activity therefore makes."""
 
 from suyton.domain import errors
-from suyton.domain.decision import annulment, grant_references
+from suyton.domain.decision import grant_references, hand_signed_annulment
 from suyton.domain.decision.procedure import SIGNED_STAGES, DecisionAct
 from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.round import top_rank_awards
@@ -38,7 +38,7 @@ def _check_decision_record(world, record):
         change for change in world.list_cases("decision") if change.refers_to == grant_id and change.id != decision.id
     ]
     if record.row.act in {DecisionAct.REQUEST_ANNULMENT, DecisionAct.ANNUL_ENTRY}:
-        annulment.check_entry_annullable(decision, nominations, changes)
+        hand_signed_annulment.check_entry_annullable(decision, nominations, changes)
     advances = record.changes_stage and record.after.stage in SIGNED_STAGES
     if decision.refers_to and (advances or record.row.act is DecisionAct.DRAFT):
         grant_references.check_awards_changeable(decision, changes, nominations)

@@ -3,7 +3,7 @@
 from collections.abc import Callable, Mapping, Set
 from dataclasses import dataclass, field, replace
 
-from suyton.domain.decision.review import DraftReview, ReviewStep
+from suyton.domain.decision.draft_review import DraftReview, ReviewStep
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.rules.award_rules import CommendationKind, Limit, Route, Station, TieRule
 from tests.domain import cases

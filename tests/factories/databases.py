@@ -12,7 +12,7 @@ from sqlalchemy import delete
 from suyton.adapters.ballot_encryption.key_folder import FolderKeys
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.tables.messages import MessageRow
-from suyton.demo import province
+from suyton.demo import province_loading
 from suyton.transparency.signed_notes import LOG, SigningKey
 from suyton.transparency.witness_client import LogKeys
 
@@ -32,11 +32,11 @@ def open_test_database(home: Path, url: str = "") -> Database:
     )
 
 
-def set_up_province(database: Database, province_file: Path = province.BAC_KAN) -> None:
+def set_up_province(database: Database, province_file: Path = province_loading.BAC_KAN) -> None:
     """Migrate an empty database and load a province into it; on SQLite, copy one that was prepared once."""
     if database.engine.dialect.name != "sqlite":
         database.migrate()
-        province.load_province_file(database, path=province_file)
+        province_loading.load_province_file(database, path=province_file)
         return
     with database.engine.connect() as connection:
         there = connection.connection.driver_connection
@@ -51,7 +51,7 @@ def _settled(province_file: Path) -> sqlite3.Connection:
         file = Path(folder) / "province.sqlite"
         with Database.connect(f"sqlite:///{file}", hasher=QUICK_HASHER) as database:
             database.migrate()
-            province.load_province_file(database, path=province_file)
+            province_loading.load_province_file(database, path=province_file)
         with closing(sqlite3.connect(file)) as loaded:
             loaded.backup(template_db)
     return template_db

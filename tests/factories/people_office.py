@@ -10,25 +10,25 @@ from suyton.adapters.features.history_import.store import encode_batches
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.rules import RulePacks
 from suyton.domain.audit import Receipt
-from suyton.domain.authority import SYSTEM_ACTOR, Actor
-from suyton.domain.calendar import HANOI
 from suyton.domain.decision.issuing import record_numbered_paper
 from suyton.domain.decision.requests import Issue, IssueOnPaper, Number
 from suyton.domain.decision.state import Decision, DecisionKind
 from suyton.domain.features.history_import.plan import HistoryRow, ListedFact
 from suyton.domain.invariants import Invariant
-from suyton.domain.nomination.incidents import CancellationGround
+from suyton.domain.nomination.outcomes_and_incidents import CancellationGround
 from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.nomination.requests import Propose
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.procedure import Step
 from suyton.domain.record.identity import SubjectIdentity
 from suyton.domain.record.record import Fact
+from suyton.domain.roles_and_permissions import SYSTEM_ACTOR, Actor
 from suyton.domain.rules.allowance import IfExceeded
 from suyton.domain.rules.award_rules import CommendationKind, SubjectKind
 from suyton.domain.rules.province_rules import OwnRules
 from suyton.domain.rules.rulebook import Rulebook
-from suyton.domain.units.own_rule_requests import SetAllowance
+from suyton.domain.units.province_rule_requests import SetAllowance
+from suyton.domain.working_days import HANOI
 from tests.factories.blanks import MERIT, blank_nomination, pack_of
 from tests.factories.held_files import HeldFiles
 from tests.factories.history_imports import finish_running_imports

@@ -10,7 +10,7 @@ from argon2 import PasswordHasher
 
 from suyton.adapters.documents.letterheads import BUILT_IN_OFFICES_DIR
 from suyton.adapters.persistence.database import Database
-from suyton.demo import province, signing
+from suyton.demo import province_loading, signer_setup
 from suyton.demo.act_player import StoryPlayer, extract_case_id
 from suyton.demo.api_client import SiteUser
 from suyton.demo.province_file import read_province_file
@@ -162,8 +162,8 @@ def prepare(home: Path, shape: Workload, database_url: str, hasher: PasswordHash
     office.write_text(ours.replace('province_id = "bac-kan"', f'province_id = "{PROVINCE}"'), "utf-8")
     with Database.connect(database_url, hasher=hasher) as database:
         database.migrate()
-        province.load_province_file(database, path=file)
-        signing.set_up_demo_signing_keys(
+        province_loading.load_province_file(database, path=file)
+        signer_setup.set_up_demo_signing_keys(
             read_province_file(file),
             database.accounts,
             database.certificates,

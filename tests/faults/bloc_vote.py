@@ -2,7 +2,7 @@
 
 from suyton.demo.act_player import StoryPlayer
 from suyton.demo.stories import bloc_story
-from suyton.demo.stories.second_round import ECONOMY
+from suyton.demo.stories.unfinished_year_story import ECONOMY
 
 ROUND_URL = f"/rounds/{ECONOMY.id}"
 BALLOT = f"{ECONOMY.id}.b1"

@@ -9,7 +9,7 @@ import asyncio
 import pytest
 from temporalio.testing import WorkflowEnvironment
 
-from suyton.adapters.documents.store import FolderStore
+from suyton.adapters.documents.folder_store import FolderStore
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.temporal.connection import connect
 from suyton.client import Json

@@ -7,7 +7,7 @@ from datetime import UTC, datetime, timedelta
 
 from playwright.async_api import Browser, FilePayload, Locator, Page
 
-from suyton.domain.calendar import HANOI
+from suyton.domain.working_days import HANOI
 from tests.environments.browser import open_window
 from tests.environments.province import PASSWORD
 from tests.support.papers import plain_papers

@@ -4,14 +4,14 @@ from datetime import UTC, datetime
 from decimal import Decimal
 from typing import Any, NamedTuple
 
-from suyton.domain.authority import Actor
 from suyton.domain.case_creation import Cancellation, Convening, Correction
 from suyton.domain.decision.requests import Number, Prepare, Reassign, SendBack, WordMerit
 from suyton.domain.movement.requests import JoinMovement, ReviewMovement
-from suyton.domain.nomination.incidents import CancellationGround, HoldCause, RefusalGround
+from suyton.domain.nomination.outcomes_and_incidents import CancellationGround, HoldCause, RefusalGround
 from suyton.domain.nomination.requests import Complain, Consult, OpenHold, PassAppraisal, Refuse, ReturnForSupplement
 from suyton.domain.nomination.requests.main_steps import ProvenFact
 from suyton.domain.request import Request, get_request_name
+from suyton.domain.roles_and_permissions import Actor
 from suyton.domain.round import requests as of_round
 from suyton.domain.round.requests import AssignChecks, CrossCheckScore, ExtendBallot, ExtendScoring, SubmitSelfScore
 from suyton.domain.round.requests.score_sheets import AdoptScoreTable, AdoptSheets, CrossCheckSheet, SubmitSelfSheet

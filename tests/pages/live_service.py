@@ -9,7 +9,7 @@ import httpx
 from axe_playwright_python.base import AXE_SCRIPT
 from playwright.async_api import expect
 
-from suyton.domain.calendar import HANOI
+from suyton.domain.working_days import HANOI
 from tests.api.callers import ApiClient, sign_in_client
 from tests.environments.service import Service
 from tests.pages.page_checks import VIOLATIONS

@@ -14,8 +14,8 @@ import pytest
 from axe_playwright_python.base import AXE_SCRIPT
 from playwright.async_api import Page
 
-from suyton.demo.province import BAC_KAN
 from suyton.demo.province_file import read_province_file
+from suyton.demo.province_loading import BAC_KAN
 from tests.environments.browser import open_window
 from tests.factories.databases import open_test_database, set_up_province
 from tests.factories.populated import populate

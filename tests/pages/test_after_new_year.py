@@ -10,9 +10,9 @@ from datetime import UTC, datetime
 import pytest
 
 from api.pages.base import context
-from suyton.domain.calendar import HANOI
 from suyton.domain.rules.policies import YearPlan
 from suyton.domain.units.organisation import BlocYear
+from suyton.domain.working_days import HANOI
 from tests.factories.registrar import Registrar
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import open_as, sign_in

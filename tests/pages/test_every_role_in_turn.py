@@ -10,8 +10,8 @@ from datetime import datetime, timedelta
 import pytest
 from playwright.async_api import expect
 
-from suyton.domain.calendar import HANOI
 from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.working_days import HANOI
 from tests.api.callers import MERIT
 from tests.environments.browser import open_window
 from tests.pages.browser_user import build_pdf_attachment

@@ -63,7 +63,7 @@ async def test_the_convening_form_lists_every_case_that_awaits_the_council(regis
 async def test_a_case_ticked_in_a_list_is_ticked_on_the_form_however_long_the_queue(
     registrar, visitor, monkeypatch, page, stage, act
 ):
-    monkeypatch.setattr("api.pages.base.nomination_filter.MAX_NOMINATIONS_PER_CASE", 2)
+    monkeypatch.setattr("api.pages.base.nomination_filter_parsing.MAX_NOMINATIONS_PER_CASE", 2)
     *_, last = add_people(registrar, stage, 4)
     read = await open_as(visitor, "so-noi-vu", f"/{page}/new?nomination_id={last}")
     assert read.form(act).untouched["nomination_id"] == [last]
@@ -120,7 +120,7 @@ async def test_a_member_is_shown_a_sitting_to_come_however_many_were_held_since(
 async def test_a_units_home_leads_to_all_that_is_under_way(registrar, visitor, monkeypatch):
     every = "/nominations?only=open&unit_id=ban-dan-toc"
     assert every not in (await open_as(visitor, "ban-dan-toc", "/tasks")).links
-    monkeypatch.setattr("api.pages.home.units.MAX_CASE_ROWS", 1)
+    monkeypatch.setattr("api.pages.home.unit_home.MAX_CASE_ROWS", 1)
     add_people(registrar, NominationStage.RETURNED, 2)
     assert every in (await open_page(visitor, "/tasks")).links
 

@@ -11,9 +11,9 @@ import httpx
 import pytest
 from playwright.async_api import Locator
 
-from suyton.domain.calendar import HANOI
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.units.organisation import BlocYear
+from suyton.domain.working_days import HANOI
 from tests.api.callers import MERIT, Json, format_days_ahead, make_unique_key
 from tests.api.nominations.stages import create_nomination_at
 from tests.environments.service import Service, run_service

@@ -8,8 +8,8 @@ from urllib.parse import urldefrag
 
 import pytest
 
-from suyton.demo.province import BAC_KAN
 from suyton.demo.province_file import read_province_file
+from suyton.demo.province_loading import BAC_KAN
 from tests.pages.page_checks import LOGINS, check_page_is_whole
 from tests.pages.page_reading import PageRead, read_page
 from tests.pages.signing_in import open_as, sign_in

@@ -2,7 +2,7 @@
 
 from datetime import UTC, datetime
 
-from api.pages.base.concurrent_changes import advance_past_automatic_entries
+from api.pages.base.concurrent_edit_detection import advance_past_automatic_entries
 from suyton.domain.audit import Entry
 
 

@@ -12,12 +12,12 @@ from sqlalchemy import update
 
 from suyton.adapters.persistence.queries.nomination_filters import NominationFilter
 from suyton.adapters.persistence.tables.cases import DecisionRow
-from suyton.domain.calendar import HANOI
 from suyton.domain.decision.drafting import build_change_recipients
 from suyton.domain.decision.grant_references import sync_change_with_grant
 from suyton.domain.decision.state import CorrectedDetails, DecisionKind
 from suyton.domain.errors import NameUnchanged
 from suyton.domain.units.organisation import UnitEnding
+from suyton.domain.working_days import HANOI
 from tests.api.callers import sign_in_client
 from tests.factories.populated import AWARDED
 from tests.pages.page_reading import open_page

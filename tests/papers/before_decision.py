@@ -7,12 +7,12 @@ from suyton.domain.documents import DocumentKind as Kind
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.rules.award_rules import Station
-from suyton.domain.sitting.timeline import SittingTimeline
+from suyton.domain.sitting.past_events import SittingTimeline
 from suyton.domain.units.organisation import Unit
 from suyton.papers.achievement_report import UnitScore, build_achievement_report
 from suyton.papers.bloc_minutes import build_bloc_minutes
 from suyton.papers.council_minutes import build_council_minutes
-from suyton.papers.phrases import Content
+from suyton.papers.formatting import Content
 from suyton.papers.submission_letter import build_submission_letter
 from suyton.papers.submission_to_chairman import build_submission_to_chairman
 from suyton.papers.vote_count import build_round_vote_record, build_sitting_vote_record

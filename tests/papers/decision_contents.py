@@ -7,16 +7,16 @@ from suyton.adapters.rules.yearly_tables import load_yearly_report_layouts
 from suyton.domain.audit import Entry
 from suyton.domain.ballot.ballot import LineResult
 from suyton.domain.documents import DocumentKind as Kind
-from suyton.domain.ministry_tables import HonourCategory
+from suyton.domain.ministry_report_tables import HonourCategory
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.rules.award_rules import CommendationKind, Occupation, SubjectKind
 from suyton.domain.sitting.minutes import LineMinutes
 from suyton.papers.case_history import build_case_history_paper
 from suyton.papers.certificate import build_certificate_pages
-from suyton.papers.flag_order import build_flag_order_sheet
-from suyton.papers.money_table import build_prize_money_table
-from suyton.papers.notices import build_award_notice, build_non_award_notice
-from suyton.papers.phrases import Content
+from suyton.papers.flag_order_sheet import build_flag_order_sheet
+from suyton.papers.formatting import Content
+from suyton.papers.outcome_notices import build_award_notice, build_non_award_notice
+from suyton.papers.prize_money_table import build_prize_money_table
 from suyton.papers.yearly_table import build_yearly_table_paper
 from suyton.wording import Wording
 from tests.factories.blanks import blank_nomination

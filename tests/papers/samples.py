@@ -5,14 +5,14 @@ from datetime import UTC, date, datetime
 
 from suyton.adapters.documents.letterheads import read_office_file
 from suyton.adapters.rules import RulePacks
-from suyton.domain.authority import Role
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.state import Decision, DecisionKind, Recipient
-from suyton.domain.nomination.incidents import CancellationGround
+from suyton.domain.nomination.outcomes_and_incidents import CancellationGround
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.rules.award_rules import SubjectKind
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.papers.decision import build_decision_content
-from suyton.papers.phrases import Content
+from suyton.papers.formatting import Content
 
 SIGNED_AT = datetime(2024, 1, 5, 1, 30, tzinfo=UTC)
 ON = date(2024, 1, 5)

@@ -2,7 +2,7 @@
 
 import pytest
 
-from suyton.papers.phrases import format_vnd_digits, spell_vnd_amount
+from suyton.papers.formatting import format_vnd_digits, spell_vnd_amount
 
 
 @pytest.mark.parametrize(

@@ -8,7 +8,7 @@ import pytest
 from suyton.domain.ballot.ties import SecondBallot
 from suyton.domain.decision.drafting import sort_by_subject_kind
 from suyton.domain.decision.state import CorrectedDetails, DecisionKind
-from suyton.domain.nomination import incidents
+from suyton.domain.nomination import outcomes_and_incidents
 from suyton.domain.record.record import Honour
 from suyton.domain.rules.award_rules import CommendationKind, Station, SubjectKind
 from suyton.domain.units.organisation import Province, Unit
@@ -18,10 +18,10 @@ from suyton.papers.bloc_minutes import build_bloc_minutes
 from suyton.papers.certificate import build_certificate_pages
 from suyton.papers.citations import format_merit_citation
 from suyton.papers.decision import format_cancellation_title, format_correction_title, format_grant_title
+from suyton.papers.formatting import build_recipient_fields
 from suyton.papers.issuing_office import build_default_issuing_office
 from suyton.papers.letterheads import build_unit_issuing_body
-from suyton.papers.notices import build_award_notice
-from suyton.papers.phrases import build_recipient_fields
+from suyton.papers.outcome_notices import build_award_notice
 from suyton.papers.submission_letter import build_submission_letter
 from suyton.papers.vote_count import build_round_vote_record
 from tests.papers.before_decision import AWARD_NAMES, RULED, term
@@ -186,7 +186,7 @@ def test_a_count_says_who_was_voted_on_again_and_whether_it_came_to_anything():
     expected_texts = {
         second: "có số phiếu bằng nhau; số liệu lấy theo lần bỏ phiếu sau.",
         replace(second, is_fresh=True): "có khiếu nại đúng; số liệu lấy theo lần bỏ phiếu sau.",
-        replace(second, void=incidents.UNCOUNTED): f"không có kết quả. {incidents.UNCOUNTED}",
+        replace(second, void=outcomes_and_incidents.UNCOUNTED): f"không có kết quả. {outcomes_and_incidents.UNCOUNTED}",
         None: "",
     }
     for again, words in expected_texts.items():

@@ -7,15 +7,15 @@ import docx
 import pytest
 
 from suyton.adapters.documents.drafts.docx_drafts import WordDraftRenderer
-from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import LineResult
 from suyton.domain.documents import DocumentKind
 from suyton.domain.nomination.nominee_details import Particulars
+from suyton.domain.nomination.printed_recipient_line import RecipientLine
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.domain.nomination.recipient_line import RecipientLine
 from suyton.domain.nomination.requests import CorrectSpelling
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.rules.award_rules import Station, SubjectKind, UnitKind
-from suyton.domain.sitting.timeline import SittingTimeline
+from suyton.domain.sitting.past_events import SittingTimeline
 from suyton.domain.units.organisation import Unit
 from suyton.papers.achievement_report import build_achievement_report
 from suyton.papers.council_minutes import build_council_minutes

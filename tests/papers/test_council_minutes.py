@@ -10,8 +10,8 @@ from pypdf import PdfReader
 from suyton.domain.audit import Entry
 from suyton.domain.documents import DocumentKind
 from suyton.domain.round.state import Withdrawal
+from suyton.domain.sitting.past_events import SittingTimeline, read_sitting_timeline
 from suyton.domain.sitting.state import Aside, SetAside
-from suyton.domain.sitting.timeline import SittingTimeline, read_sitting_timeline
 from suyton.papers.bloc_minutes import build_bloc_minutes
 from suyton.papers.council_minutes import build_council_minutes
 from suyton.papers.vote_count import build_round_vote_record, build_sitting_vote_record

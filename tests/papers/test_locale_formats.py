@@ -6,13 +6,13 @@ from decimal import Decimal
 import pytest
 
 from suyton.domain.units.organisation import Unit
-from suyton.papers.letterheads import abbreviate_unit_name
-from suyton.papers.phrases import (
+from suyton.papers.formatting import (
     format_decimal,
     format_official_time,
     format_percent,
     format_two_digits,
 )
+from suyton.papers.letterheads import abbreviate_unit_name
 
 
 @pytest.mark.parametrize(

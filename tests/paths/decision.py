@@ -6,12 +6,12 @@ from decimal import Decimal
 
 import pytest
 
-from suyton.domain.authority import Role
 from suyton.domain.decision.requests import Reassign, StrikeRecipient
 from suyton.domain.decision.state import DecisionKind
 from suyton.domain.errors import AlreadyCancelled, LastRecipient, NoLiveAssignment, NotTheSigner, RecoveryTooMuch
-from suyton.domain.nomination.incidents import CancellationGround
+from suyton.domain.nomination.outcomes_and_incidents import CancellationGround
 from suyton.domain.nomination.requests import Complain, RecordHigherDecision, RecordRecovery
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.rules.award_rules import Limit, Prize, Station, SubjectKind
 from tests.support.case_driver import FIRST_UNIT, INVENTED
 from tests.support.office import Office

@@ -3,7 +3,7 @@
 from datetime import timedelta
 
 from suyton.domain.decision.requests import SendBack, StrikeRecipient, TakeBackDraft
-from suyton.domain.nomination.incidents import HoldCause, HoldConclusion, RefusalGround
+from suyton.domain.nomination.outcomes_and_incidents import HoldCause, HoldConclusion, RefusalGround
 from suyton.domain.nomination.requests import (
     AnswerComplaint,
     CloseConsultation,

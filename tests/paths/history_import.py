@@ -6,7 +6,7 @@ from uuid import uuid4
 
 from activities.features.history_import import HistoryBatch
 from suyton.adapters.features.history_import.store import encode_batches
-from suyton.demo.earlier_years import invent_history
+from suyton.demo.invented_award_history import invent_history
 from suyton.domain.features.history_import import plan as history_plan
 from suyton.domain.procedure import Act
 from tests.environments.province import actor, province_file

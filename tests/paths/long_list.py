@@ -2,7 +2,7 @@
 
 from temporalio.api.enums.v1 import EventType
 
-from suyton.domain.signals import MAX_SYNCHRONOUS_LIST_SIZE
+from suyton.domain.case_messages import MAX_SYNCHRONOUS_LIST_SIZE
 from tests.support.office import Office
 
 SIGNALLED = EventType.EVENT_TYPE_SIGNAL_EXTERNAL_WORKFLOW_EXECUTION_INITIATED

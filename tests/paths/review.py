@@ -4,10 +4,10 @@ from datetime import timedelta
 
 import pytest
 
-from suyton.domain.authority import Role
+from suyton.domain.decision.draft_review import DraftReview, ReviewStep
 from suyton.domain.decision.requests import ClearDraft, ReturnDraft, WordMerit
-from suyton.domain.decision.review import DraftReview, ReviewStep
 from suyton.domain.errors import StepMissing
+from suyton.domain.roles_and_permissions import Role
 from tests.paths import over_time
 from tests.support.office import Office
 from tests.support.people import build_person

@@ -4,9 +4,9 @@ from dataclasses import replace
 
 import pytest
 
-from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import Choice
 from suyton.domain.errors import CaseHeld, NotASeat, NotAuthorised
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.units.organisation import Seat
 from tests.support.case_driver import FIRST_UNIT
 from tests.support.office import Office

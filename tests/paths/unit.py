@@ -5,12 +5,12 @@ from datetime import timedelta
 import pytest
 
 from suyton.adapters.persistence.accounts.directory import Account
-from suyton.domain.authority import Actor, Appointment, Role
-from suyton.domain.calendar import HANOI
 from suyton.domain.errors import NotAuthorised
 from suyton.domain.nomination.requests import ReturnForSupplement, Withdraw
+from suyton.domain.roles_and_permissions import Actor, Appointment, Role
 from suyton.domain.round.requests import ExtendScoring, ReportRound
 from suyton.domain.units.organisation import BlocYear, Province, Unit, UnitEnding, UnitName
+from suyton.domain.working_days import HANOI
 from tests.factories.blanks import MERIT
 from tests.support.case_driver import FIRST_UNIT, SECOND_UNIT
 from tests.support.office import Office

@@ -5,10 +5,10 @@ from datetime import datetime, timedelta
 
 import pytest
 
-from suyton.domain.calendar import HANOI
 from suyton.domain.errors import ReasonMissing, WrongStage
 from suyton.domain.round.requests import LaunchYear, OpenScoring, Register, ReviewYear
 from suyton.domain.round.state import check_may_propose
+from suyton.domain.working_days import HANOI
 from tests.factories.blanks import FLAG, MERIT
 from tests.paths import over_time
 from tests.support.case_driver import FIRST_UNIT, SECOND_UNIT

@@ -5,7 +5,7 @@ import tomllib
 from datetime import datetime
 from pathlib import Path
 
-from suyton.domain.calendar import HANOI
+from suyton.domain.working_days import HANOI
 from tests.api.callers import KINDS, do_with_retries, format_days_ahead, sign_in_client
 from tests.pages.files import read_pdf_text
 from tests.support.papers.plain_papers import SECRET, build_plain_pdf

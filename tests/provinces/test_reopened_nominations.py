@@ -4,7 +4,7 @@ from datetime import datetime
 
 import pytest
 
-from suyton.domain.calendar import HANOI
+from suyton.domain.working_days import HANOI
 from tests.api.callers import KINDS, MERIT, do_with_retries, make_unique_key, read_problem
 from tests.pages.page_reading import open_page, read_page
 from tests.pages.signing_in import open_as

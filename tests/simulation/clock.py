@@ -12,7 +12,7 @@ from unittest.mock import patch
 import time_machine
 from temporalio import workflow
 
-from suyton.domain.calendar import HANOI
+from suyton.domain.working_days import HANOI
 
 START = datetime(2026, 6, 22, 8, tzinfo=HANOI)
 """Every run starts here, whatever the real date is: nine days before the base wage rises."""

@@ -9,7 +9,7 @@ from typing import Any, get_args
 
 import suyton.domain
 from api.routes.routers import ROUTES
-from api.web.route_docs import get_example
+from api.web.openapi_responses import get_example
 from suyton.domain.procedure import Procedure, Transition
 
 

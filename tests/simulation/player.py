@@ -8,7 +8,7 @@ from datetime import datetime
 from itertools import count
 from random import Random
 
-from suyton.domain.authority import Role
+from suyton.domain.roles_and_permissions import Role
 from tests.simulation.clock import START
 from tests.simulation.forms import Form, NothingFits
 from tests.simulation.moves import MOVES, NEXT_ACTS, READS, REVISION, UNDOS, Move, Row, find_moves_for

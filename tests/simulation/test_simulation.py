@@ -7,9 +7,9 @@ from datetime import UTC, datetime
 
 import pytest
 
-from suyton.domain.authority import Role
 from suyton.domain.errors import Unknown
 from suyton.domain.invariants import Invariant
+from suyton.domain.roles_and_permissions import Role
 from tests.simulation.checks import Finding
 from tests.simulation.coverage import OUT_OF_REACH, is_listed, list_complaints
 from tests.simulation.games import Game

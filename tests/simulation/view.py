@@ -9,7 +9,7 @@ from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.tables.audit_log import EntryRow, NoticeRow, TaskRow
 from suyton.adapters.persistence.tables.records import FactRow, SubjectRow
-from suyton.domain.authority import Actor, Role
+from suyton.domain.roles_and_permissions import Actor, Role
 from tests.simulation.world import BLOC, OUTSIDER, PROVINCE, UNITS, World
 from workflows.base.ids import is_workflow_case_chain
 

@@ -3,9 +3,9 @@
 from datetime import datetime
 from typing import Any
 
-from suyton.domain.authority import Actor
 from suyton.domain.procedure import Act
 from suyton.domain.request import Request
+from suyton.domain.roles_and_permissions import Actor
 from suyton.domain.round.requests.score_sheets import AdoptScoreTable
 from suyton.domain.round.score_table import ScoreTable
 

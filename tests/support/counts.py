@@ -4,9 +4,9 @@ from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 from hashlib import sha256
 
-from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import AwardBallotRule, Ballot, Candidate, Choice, Choices, Voter, tally_ballot
 from suyton.domain.ballot.published_count import PublishedBallotPaper, PublishedCount
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.rules.award_rules import Citation, Ratio
 from suyton.domain.rules.rulebook import BallotRule
 from tests.factories.blanks import FLAG

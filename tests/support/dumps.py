@@ -14,7 +14,7 @@ from sqlalchemy import Engine, inspect, text
 from temporalio.api.common.v1 import Payload
 from temporalio.client import Client
 
-from suyton.adapters.ballot_encryption import plaintext
+from suyton.adapters.ballot_encryption import ballot_paper_padding
 from suyton.adapters.payloads.codec import AesGcmCodec
 from suyton.domain.ballot.ballot import Choices
 from suyton.domain.ballot.published_count import PublishedBallotPaper
@@ -85,7 +85,10 @@ def forms_of(choices: Choices, size: int) -> set[bytes]:
     ``size`` is that of the padded paper. Anyone who wants to test a guess at a voter's choices can compute all of
     these.
     """
-    plain = {*_serializations(choices), plaintext.serialize_padded_ballot_paper(PublishedBallotPaper(choices), size)}
+    plain = {
+        *_serializations(choices),
+        ballot_paper_padding.serialize_padded_ballot_paper(PublishedBallotPaper(choices), size),
+    }
     hashes = {
         hashlib.new(name, writing, usedforsecurity=False).digest()
         for name, writing in product(("md5", "sha1", "sha256", "blake2b"), plain)

@@ -19,7 +19,7 @@ class HeldSignals:
 
     def install(self, monkeypatch):
         monkeypatch.setattr("workflows.base.signal_queue.MAX_SYNCHRONOUS_LIST_SIZE", BATCH)
-        monkeypatch.setattr("suyton.domain.signals.MAX_SYNCHRONOUS_LIST_SIZE", BATCH)
+        monkeypatch.setattr("suyton.domain.case_messages.MAX_SYNCHRONOUS_LIST_SIZE", BATCH)
         monkeypatch.setattr("workflows.base.signal_queue.SIGNALS_AT_ONCE", BATCH)
         send_or_queue = SignalQueue.send_or_queue
         monkeypatch.setattr(

@@ -7,7 +7,7 @@ from pathlib import Path
 
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.maintenance.schema_migration import grant_service_role
-from suyton.demo import province, signing
+from suyton.demo import province_loading, signer_setup
 from suyton.demo.province_file import read_province_file
 from suyton.process import find_free_port
 from tests.factories.databases import QUICK_HASHER
@@ -52,9 +52,9 @@ class Machine:
             database.migrate()
             if database.engine.dialect.name == "postgresql":
                 grant_service_role(database.engine, service_role_url(self.database_url))
-            province.load_province_file(database)
-            signing.set_up_demo_signing_keys(
-                read_province_file(province.BAC_KAN),
+            province_loading.load_province_file(database)
+            signer_setup.set_up_demo_signing_keys(
+                read_province_file(province_loading.BAC_KAN),
                 database.accounts,
                 database.certificates,
                 keys=self.folder / "signing-keys",

@@ -2,7 +2,7 @@
 
 from datetime import UTC, datetime
 
-from suyton.domain.authority import Actor, Appointment, Role
+from suyton.domain.roles_and_permissions import Actor, Appointment, Role
 
 LONG_AGO = datetime(2000, 1, 1, tzinfo=UTC)
 

@@ -13,7 +13,7 @@ from suyton.client import Json
 from suyton.demo.act_player import StoryPlayer
 from suyton.demo.api_client import Site
 from suyton.demo.stories import bloc_story
-from suyton.demo.stories.second_round import CERTIFICATE
+from suyton.demo.stories.unfinished_year_story import CERTIFICATE
 from suyton.demo.story_file import CandidateScript, RoundScript
 from suyton.domain.ballot.ballot import Choice
 from suyton.domain.ballot.published_count import CAST_TAG, PublishedCount, verify_published_count

@@ -7,8 +7,8 @@ from hashlib import sha256
 import pytest
 from cryptography.hazmat.primitives.asymmetric.mldsa import MLDSA44PrivateKey
 
+from suyton.transparency.merkle_tree import ProofFault
 from suyton.transparency.signed_notes import LOG, WITNESS, Note, NoteSignature, SigningKey, Verifier, encode_base64
-from suyton.transparency.tree import ProofFault
 from suyton.transparency.witness_client import Witness
 
 PETER_PUBLIC_KEY = "PeterNeumann+c74f20a3+ARpc2QcUPDhMQegwxbzhKqiBfsVkmqq/LDE4izWy10TW"

@@ -5,10 +5,10 @@ from dataclasses import replace
 
 import pytest
 
-from suyton.domain.authority import Role
-from suyton.domain.nomination.list_acts import ListAct
+from suyton.domain.nomination.acts_from_other_cases import ListAct
 from suyton.domain.nomination.notices import NominationNotices
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.rules.award_rules import Station
 from suyton.ports import Notice
 from suyton.wording import LANGUAGES, Wording

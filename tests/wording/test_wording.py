@@ -10,13 +10,13 @@ from pathlib import Path
 
 import pytest
 
-from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import BallotStage, Choice, LineResult
-from suyton.domain.calendar import HANOI
 from suyton.domain.event import EVENT_TYPES
 from suyton.domain.invariants import Invariant
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.rules.award_rules import Condition, Measure
 from suyton.domain.rules.rulebook import AwardRule
+from suyton.domain.working_days import HANOI
 from suyton.wording import LANGUAGES, Language, Wording
 from suyton.wording.locale_formats import format_time_with_weekday
 from suyton.wording.wording import read_message_files

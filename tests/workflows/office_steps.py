@@ -5,8 +5,8 @@ from collections import Counter
 
 from temporalio.service import RPCError
 
-from suyton.domain.authority import Role
 from suyton.domain.errors import DomainError
+from suyton.domain.roles_and_permissions import Role
 from tests.support.office import Office
 from tests.support.people import build_person
 from workflows.base.ids import build_update_id

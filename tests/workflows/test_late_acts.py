@@ -9,7 +9,7 @@ from suyton.domain.errors import CaseChanged
 from suyton.domain.nomination.requests import Refuse, TakeBack
 from suyton.domain.round.requests import TakeBackRoundAct
 from suyton.domain.sitting.requests import TakeBackSittingAct
-from workflows.base import options
+from workflows.base import timeouts_and_retries
 
 pytestmark = pytest.mark.slow
 
@@ -50,7 +50,7 @@ async def test_a_case_goes_on_if_it_is_reopened_as_the_wait_for_that_ends(office
     await office.act_on_nomination(nomination, Refuse(office.standing, "Không đúng đối tượng"))
     await office.wait_for_workflow_end(nomination)
     # The wait ends at once, while the act that came with the start is still being written.
-    monkeypatch.setattr(options, "START_WITHIN", timedelta())
+    monkeypatch.setattr(timeouts_and_retries, "START_WITHIN", timedelta())
     reopened = await office.reopen_nomination(nomination, TakeBack(office.standing))
     assert reopened.stage == "in_appraisal"
     await office.pass_to_council(nomination)

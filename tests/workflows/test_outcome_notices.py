@@ -2,11 +2,11 @@
 
 import pytest
 
-from suyton.domain.calendar import HANOI
 from suyton.domain.decision.state import DecisionKind
-from suyton.domain.nomination.incidents import RefusalGround
+from suyton.domain.nomination.outcomes_and_incidents import RefusalGround
 from suyton.domain.nomination.requests import KeepDossier, RecordHigherDecision, Resubmit
 from suyton.domain.rules.award_rules import Station
+from suyton.domain.working_days import HANOI
 from tests.paths.paper import correct_paper_entry
 from tests.support.case_driver import FIRST_UNIT
 from tests.support.waiting import wait_until

@@ -4,9 +4,9 @@ from dataclasses import replace
 
 import pytest
 
-from suyton.domain.decision.certificates import seal_holder_id
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.requests import Issue, Sign, StrikeRecipient
+from suyton.domain.decision.signing_certificates import seal_holder_id
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import (
     CertificateExpired,

@@ -18,7 +18,7 @@ from temporalio.client import Client
 from temporalio.contrib.pydantic import pydantic_data_converter
 from temporalio.testing import WorkflowEnvironment
 
-from suyton.adapters.ballot_encryption import count_file, plaintext
+from suyton.adapters.ballot_encryption import ballot_paper_padding, published_count_file
 from suyton.adapters.ballot_encryption.key_folder import FolderKeys
 from suyton.adapters.monitoring.logs import PlainFormatter
 from suyton.adapters.monitoring.traces import Traces
@@ -197,7 +197,7 @@ async def test_nothing_that_is_stored_of_a_secret_ballot_ties_a_choice_to_a_vote
     database = polling.database
     papers = build_distinct_papers(office)
     assert len({tuple(choices.values()) for choices in papers.values()}) == len(office.units)
-    size = plaintext.compute_padded_size(database.case_queries.get_ballot_view(polling.ballot_id).ballot)
+    size = ballot_paper_padding.compute_padded_size(database.case_queries.get_ballot_view(polling.ballot_id).ballot)
     revealing = list_revealing_values(papers, size)
 
     await refused(polling, papers)
@@ -228,7 +228,9 @@ async def test_nothing_that_is_stored_of_a_secret_ballot_ties_a_choice_to_a_vote
     assert list(polling.keys.iterdir()) == []
     published = database.ballot_box.published(polling.ballot_id)
     (row,) = counted.tables["ballot_counts"]
-    assert row == b"|".join((polling.ballot_id.encode(), count_file.serialize_published_count(published).encode()))
+    assert row == b"|".join(
+        (polling.ballot_id.encode(), published_count_file.serialize_published_count(published).encode())
+    )
     assert not verify_published_count(published).discrepancy_count
     assert {frozenset(paper.choices.items()) for paper in published.papers} == {
         frozenset(choices.items()) for choices in papers.values()
@@ -257,7 +259,9 @@ CHOICES: Choices = {"2023.a": Choice.YES, "2023.b": Choice.ABSTAIN, "2023.c": Ch
         b"u1 yes,abstain,no",
         hashlib.sha256(b"yes,abstain,no").hexdigest().encode(),
         base64.b64encode(b"yes,abstain,no"),
-        hashlib.md5(plaintext.serialize_padded_ballot_paper(PublishedBallotPaper(CHOICES), size=200)).digest(),
+        hashlib.md5(
+            ballot_paper_padding.serialize_padded_ballot_paper(PublishedBallotPaper(CHOICES), size=200)
+        ).digest(),
     ],
 )
 def test_the_search_finds_what_would_reveal_a_paper(planted):

@@ -15,7 +15,7 @@ from tests.environments.temporal import running_dev_server
 from tests.support.waiting import wait_until
 from workflows.base.ids import round_workflow_id
 from workflows.base.search_attributes import ABOUT
-from workflows.schedules import register_attributes_and_schedules
+from workflows.namespace_setup import register_attributes_and_schedules
 
 pytestmark = pytest.mark.slow
 

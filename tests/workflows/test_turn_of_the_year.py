@@ -6,11 +6,11 @@ import pytest
 
 from suyton.adapters.persistence.decisions.queries import DecisionFilter
 from suyton.adapters.persistence.queries.nomination_filters import NominationFilter
-from suyton.domain.calendar import HANOI, end_of_day, format_official_date
 from suyton.domain.decision.issuing import get_decision_date, get_signing_date
-from suyton.domain.ministry_tables import get_reporting_period
+from suyton.domain.ministry_report_tables import get_reporting_period
+from suyton.domain.working_days import HANOI, end_of_day, format_official_date
 from suyton.papers.certificate import build_certificate_pages
-from suyton.papers.money_table import build_prize_money_table
+from suyton.papers.prize_money_table import build_prize_money_table
 from tests.environments.offices import run_office
 from tests.papers.samples import OFFICE_FILE
 from tests.support.office import Office

@@ -5,9 +5,9 @@ from collections.abc import Awaitable, Callable, Iterable, Sequence
 
 from temporalio import workflow
 
-from suyton.domain.nomination.list_acts import AddressedAct
-from suyton.domain.signals import MAX_SYNCHRONOUS_LIST_SIZE
-from workflows.base.options import SIGNALS_AT_ONCE
+from suyton.domain.case_messages import MAX_SYNCHRONOUS_LIST_SIZE
+from suyton.domain.nomination.acts_from_other_cases import AddressedAct
+from workflows.base.timeouts_and_retries import SIGNALS_AT_ONCE
 
 SendBatch = Callable[[Sequence[AddressedAct]], Awaitable[None]]
 

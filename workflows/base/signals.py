@@ -10,7 +10,7 @@ from typing import Any, TypeVar, cast
 from temporalio import workflow
 from temporalio.exceptions import ApplicationError
 
-from suyton.domain.signals import Message, NominationWithdrawn
+from suyton.domain.case_messages import Message, NominationWithdrawn
 
 A = TypeVar("A")
 Signal = Callable[[Any, A], Awaitable[None] | None]

@@ -11,7 +11,7 @@ from dataclasses import replace
 from temporalio import workflow
 
 from activities.features.history_import import HistoryBatch, HistoryImportActivities
-from workflows.base import options
+from workflows.base import timeouts_and_retries
 
 
 @workflow.defn
@@ -36,9 +36,9 @@ async def _run_batches(
     run_batch: Callable[[HistoryImportActivities, HistoryBatch], int | None], batch: HistoryBatch
 ) -> None:
     """Run the batches one at a time, so that other acts can use the database between them."""
-    for _ in range(options.HISTORY_BATCHES_PER_RUN):
+    for _ in range(timeouts_and_retries.HISTORY_BATCHES_PER_RUN):
         next_number = await workflow.execute_activity_method(
-            run_batch, batch, summary=f"batch {batch.number + 1}", **options.RETRY_FOREVER_OPTIONS
+            run_batch, batch, summary=f"batch {batch.number + 1}", **timeouts_and_retries.RETRY_FOREVER_OPTIONS
         )
         if next_number is None:
             return

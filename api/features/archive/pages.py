@@ -7,7 +7,7 @@ from api.features.archive.package import stream_archive_package
 from api.pages.admin.provinces import check_archive_access
 from api.pages.base.dependencies import SignedIn
 from api.schemas.fields import Year
-from api.web.routing import SnapshotRoute
+from api.web.route_classes import SnapshotRoute
 
 router = APIRouter(prefix="/provinces", route_class=SnapshotRoute)
 

@@ -3,16 +3,16 @@
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from api.services.acts.caller_context import DoAct, get_actor_key_and_time
+from api.services.acts.caller_key_and_province import DoAct, get_actor_key_and_time
 from api.services.visibility import check_visible, compute_visibility, get_visible_nomination, may_read_unit_data
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Receipt
-from suyton.domain.authority import Actor
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import ExemplarElsewhere
 from suyton.domain.features.exemplars.model import build_exemplar_id
 from suyton.domain.features.exemplars.requests import OnExemplar, OpenExemplar, TakeUpExemplar
+from suyton.domain.roles_and_permissions import Actor
 from suyton.ports import Rulebooks
 
 

@@ -2,18 +2,18 @@
 
 from functools import cache
 
-from api.features.history_import import title_facts
-from api.features.history_import.province_data import HistoryImportContext
+from api.features.history_import import heading_parsing
+from api.features.history_import.import_context import HistoryImportContext
 from suyton.adapters.spreadsheets.user_mapping import UNCLEAR_MARK, SpreadsheetMapping
-from suyton.domain.features.history_import import phrases as history_phrases
-from suyton.domain.record.award_names import index_awards_by_name
-from suyton.domain.record.earlier_awards import (
+from suyton.domain.features.history_import import phrase_parsing as history_phrases
+from suyton.domain.record.award_text_parsing import (
     BODY_MARK,
     AwardingBody,
     AwardReader,
     depends_on_body,
     strip_lead_in,
 )
+from suyton.domain.record.imported_award_names import index_awards_by_name
 from suyton.domain.text.abbreviations import canonicalize_award_name
 from suyton.domain.text.parse_results import Guessed, NotUnderstood, Read, Reading
 from suyton.domain.text.refusal_phrases import says_not_granted
@@ -47,7 +47,7 @@ class AwardTextReader:
 
     def _is_answered(self, award: str) -> bool:
         """Return whether the user has said what this text means, so that it is looked up as it is written."""
-        return award in self._mapping.answers.get(title_facts.AWARD, {})
+        return award in self._mapping.answers.get(heading_parsing.AWARD, {})
 
     def _join_award_and_bodies(
         self, award_text: str, deciding_body: str, decision_number: str, awarding_body: str

@@ -13,7 +13,12 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import BinaryIO, cast
 
-from api.features.history_import.list_check import CheckedHistory, CheckStep, HistoryCheck, check_history_spreadsheet
+from api.features.history_import.spreadsheet_check import (
+    CheckedHistory,
+    CheckStep,
+    HistoryCheck,
+    check_history_spreadsheet,
+)
 from suyton.adapters.features.history_import.store import SqlHistoryImports
 from suyton.adapters.persistence.transactions import Transactions, make_engine
 from suyton.domain.errors import CheckerBusy

@@ -6,14 +6,14 @@ from dataclasses import replace
 from datetime import date
 from functools import cache, partial
 
-from api.features.history_import import title_facts
-from api.features.history_import.award_cells import split_award_cell
+from api.features.history_import import heading_parsing
+from api.features.history_import.award_cell_splitting import split_award_cell
 from api.features.history_import.award_text_reader import AwardTextReader
 from api.features.history_import.cross_field_rules import SECTION, CrossFieldRules
-from api.features.history_import.fact_columns import guess_fact_columns
-from api.features.history_import.province_data import HistoryImportContext, UnitFinder
+from api.features.history_import.fact_column_guessing import guess_fact_columns
+from api.features.history_import.heading_parsing import NAME
+from api.features.history_import.import_context import HistoryImportContext, UnitFinder
 from api.features.history_import.row_splitting import HistoryRowSplitter
-from api.features.history_import.title_facts import NAME
 from api.features.list_import.proposal_columns import (
     POST_COLUMN_PATTERNS,
     build_honorific_column,
@@ -25,19 +25,19 @@ from suyton.adapters.spreadsheets.column_guesses import ADDRESS
 from suyton.adapters.spreadsheets.headings import ColumnPatterns, Header, normalize_heading_text
 from suyton.adapters.spreadsheets.spreadsheet_format import REMARK, Column, FindCode, SpreadsheetFormat
 from suyton.adapters.spreadsheets.user_mapping import IGNORED, UNCLEAR_MARK, SpreadsheetMapping
-from suyton.domain.features.history_import import phrases as history_phrases
-from suyton.domain.names import fix_all_caps
+from suyton.domain.features.history_import import phrase_parsing as history_phrases
+from suyton.domain.name_matching import fix_all_caps
 from suyton.domain.nomination.nominee_details import Honorific
-from suyton.domain.record.earlier_awards import (
+from suyton.domain.record.award_text_parsing import (
     AwardingBody,
     find_award_name,
 )
 from suyton.domain.record.record import FIRST_YEAR, INITIATIVE_SCOPES, RatingLevel
 from suyton.domain.rules.award_rules import CommendationKind, SubjectKind
-from suyton.domain.text import nominee_cells
+from suyton.domain.text import nominee_cell_parsing
 from suyton.domain.text.date_parsing import read_day
 from suyton.domain.text.parse_results import Guessed, NotUnderstood, Read, Reading, get_value
-from suyton.domain.text.phrases import find_all, match_start, normalize_phrase, trim
+from suyton.domain.text.phrase_matching import find_all, match_start, normalize_phrase, trim
 
 UNSTORED_FIELDS = "honorific", "post", "other_detail"
 """The fields that are not stored. The template lacks them."""
@@ -74,7 +74,7 @@ class HistoryFormat:
         self._read_years = cache(self._read_year_text)
 
     def build(self) -> SpreadsheetFormat:
-        has_several_names = cache(nominee_cells.has_several_names_or_remark)
+        has_several_names = cache(nominee_cell_parsing.has_several_names_or_remark)
 
         def has_doubtful_name(texts_by_field: Mapping[str, str], find_code: FindCode) -> bool:
             is_person = find_code("subject_kind", texts_by_field["subject_kind"]) == SubjectKind.INDIVIDUAL
@@ -90,7 +90,7 @@ class HistoryFormat:
             build_splitter=partial(
                 HistoryRowSplitter, read_years=self._read_years, answered_remarks=self._mapping.answers.get(REMARK, {})
             ),
-            decision_field=title_facts.NUMBER,
+            decision_field=heading_parsing.NUMBER,
             doubt_error="cell_fault.not_granted",
             guess_more_columns=self._guess_more_columns,
             title_columns=[
@@ -105,10 +105,10 @@ class HistoryFormat:
                     ),
                 ),
                 Column(
-                    title_facts.AWARDING_BODY,
+                    heading_parsing.AWARDING_BODY,
                     self._format_heading("decided_by"),
                     column_patterns=ColumnPatterns(read_label=self._read_body_label, is_label_also_a_name=True),
-                    shown_under=title_facts.NUMBER,
+                    shown_under=heading_parsing.NUMBER,
                 ),
             ],
         )
@@ -154,7 +154,7 @@ class HistoryFormat:
             is_guessed_unit = fields_by_column[column] == "unit" and column not in header.fields_by_column
             if column in address_columns and fields_by_column[column] == "workplace":
                 rival_texts = workplaces
-            elif is_guessed_unit and all(map(nominee_cells.is_place_name, samples_by_column[column])):
+            elif is_guessed_unit and all(map(nominee_cell_parsing.is_place_name, samples_by_column[column])):
                 rival_texts = unit_names  # a commune may be the unit of any other workplace, such as a kindergarten
             else:
                 continue
@@ -251,7 +251,7 @@ class HistoryFormat:
                 asks_if_empty=True,
                 lists_values=True,
                 column_patterns=ColumnPatterns(
-                    year_pattern, read_label=title_facts.read_year_label, spans_rows=True, repeats=True
+                    year_pattern, read_label=heading_parsing.read_year_label, spans_rows=True, repeats=True
                 ),
             ),
             Column(
@@ -265,7 +265,7 @@ class HistoryFormat:
                 column_patterns=ColumnPatterns(
                     award_pattern,
                     recognize=find_award_name,
-                    read_label=title_facts.read_award_label,
+                    read_label=heading_parsing.read_award_label,
                     split=split_award_cell,
                 ),
             ),
@@ -286,7 +286,7 @@ class HistoryFormat:
                     Read(levels_by_text[text]) if text in levels_by_text else history_phrases.read_rating(text)
                 ),
                 column_patterns=ColumnPatterns(
-                    title_facts.RATING_HEADING,
+                    heading_parsing.RATING_HEADING,
                     recognize=history_phrases.guess_rating,
                     repeats=True,
                 ),
@@ -301,7 +301,7 @@ class HistoryFormat:
                 "initiative",
                 self._format_heading("initiative"),
                 width=40,
-                column_patterns=ColumnPatterns(title_facts.INITIATIVE_HEADING, repeats=True),
+                column_patterns=ColumnPatterns(heading_parsing.INITIATIVE_HEADING, repeats=True),
                 shown_under="award",
             ),
             Column(
@@ -312,7 +312,7 @@ class HistoryFormat:
                 column_patterns=ColumnPatterns(
                     _SCOPE_HEADING,
                     recognize=_recognize_no_cell,
-                    read_label=title_facts.read_scope_label,
+                    read_label=heading_parsing.read_scope_label,
                     repeats=True,
                 ),
                 asks_if_empty=True,
@@ -331,7 +331,7 @@ class HistoryFormat:
                 self._format_heading("decision_number"),
                 parse=lambda text: NotUnderstood() if UNCLEAR_MARK in text else Read(text),
                 column_patterns=ColumnPatterns(
-                    number_pattern, read_label=title_facts.read_decision_label, repeats=True
+                    number_pattern, read_label=heading_parsing.read_decision_label, repeats=True
                 ),
             ),
             Column(
@@ -387,13 +387,15 @@ class HistoryFormat:
                 continue
             if unit_id and find_all(_TITLE_WORDS, normalize_phrase(other_words)):
                 return fix_all_caps(unit_name)  # the other words are no workplace
-            if unit_id or (nominee_cells.is_unit_name(line) and not (is_compiling_office or find_award_name(line))):
+            if unit_id or (
+                nominee_cell_parsing.is_unit_name(line) and not (is_compiling_office or find_award_name(line))
+            ):
                 return fix_all_caps(line)
         return ""
 
     def _nest_section(self, section: str, outer_section: str) -> str:
         """Keep a group row's division within the unit above it, unless the user has given it a unit."""
-        stands_alone = title_facts.read_body_label(section) or section in self._mapping.answers.get("unit", {})
+        stands_alone = heading_parsing.read_body_label(section) or section in self._mapping.answers.get("unit", {})
         return (
             f"{section}, {outer_section}"
             if not stands_alone and self.units.may_be_division(section, outer_section)
@@ -402,7 +404,7 @@ class HistoryFormat:
 
     def _read_body_label(self, title_text: str) -> str:
         """Return the awarding body that a title names, or "" if it is the letterhead or one of the province's units."""
-        awarding_body = title_facts.read_body_label(title_text)
+        awarding_body = heading_parsing.read_body_label(title_text)
         is_letterhead = (
             awarding_body.split() == title_text.split()
             and title_text.isupper()

@@ -5,27 +5,27 @@ from collections.abc import Iterator
 from dataclasses import replace
 from functools import cache
 
-from api.features.history_import import title_facts
+from api.features.history_import import heading_parsing
 from api.features.history_import.award_text_reader import AwardTextReader
-from api.features.history_import.province_data import UnitFinder
-from api.features.history_import.title_facts import NAME
+from api.features.history_import.heading_parsing import NAME
+from api.features.history_import.import_context import UnitFinder
 from api.features.list_import.proposal_columns import (
     choose_subject_kind_text,
 )
 from suyton.adapters.spreadsheets.spreadsheet_format import FindCode
 from suyton.adapters.spreadsheets.user_mapping import SpreadsheetMapping
-from suyton.domain.features.history_import import phrases as history_phrases
-from suyton.domain.names import fix_all_caps, strip_namesake_suffix
-from suyton.domain.record.earlier_awards import (
+from suyton.domain.features.history_import import phrase_parsing as history_phrases
+from suyton.domain.name_matching import fix_all_caps, strip_namesake_suffix
+from suyton.domain.record.award_text_parsing import (
     find_body,
     is_body_name,
     strip_purpose,
 )
 from suyton.domain.rules.award_rules import NON_UNIT_SUBJECT_KINDS, SubjectKind
-from suyton.domain.text import job_titles, nominee_cells
+from suyton.domain.text import job_titles, nominee_cell_parsing
 from suyton.domain.text.parse_results import Read
 from suyton.domain.text.personal_names import has_common_family_name, is_single_person_name
-from suyton.domain.text.phrases import split_at_first_separator
+from suyton.domain.text.phrase_matching import split_at_first_separator
 
 SECTION = "section"
 """The unit or workplace that a letterhead, a sheet's name or a group row gives to its rows."""
@@ -41,7 +41,7 @@ class CrossFieldRules:
         self._units = units
         self._award_texts = award_texts
         self._split_name = cache(self._split_name_cell)
-        self._read_subject_kind = cache(nominee_cells.read_subject_kind)
+        self._read_subject_kind = cache(nominee_cell_parsing.read_subject_kind)
 
     def apply(self, texts_by_field: dict[str, str], find_code: FindCode) -> Iterator[str]:
         kind = self._refine_recipient(texts_by_field, find_code)
@@ -50,18 +50,18 @@ class CrossFieldRules:
         if not texts_by_field["initiative"]:
             del texts_by_field["scope"]
 
-    def _split_name_cell(self, text: str) -> tuple[nominee_cells.PersonCell, str]:
+    def _split_name_cell(self, text: str) -> tuple[nominee_cell_parsing.PersonCell, str]:
         """Split a cell into a person's name, the post and workplace after it, and a stage name in brackets."""
-        person = nominee_cells.split_person_cell(text)
+        person = nominee_cell_parsing.split_person_cell(text)
         first_part, text_after_separator = split_at_first_separator(person.name)
         text_after_name = text_after_separator.replace("\n", ", ")
-        is_second_person = nominee_cells.names_another_person(text_after_name) or (
+        is_second_person = nominee_cell_parsing.names_another_person(text_after_name) or (
             is_single_person_name(text_after_name) and has_common_family_name(text_after_name)
         )
         if text_after_separator and is_single_person_name(strip_namesake_suffix(first_part)) and not is_second_person:
             person = replace(person, name=first_part, post=", ".join(filter(None, (text_after_name, person.post))))
 
-        name, stage_names = nominee_cells.split_stage_names(person.name)
+        name, stage_names = nominee_cell_parsing.split_stage_names(person.name)
         return replace(person, name=name), stage_names
 
     def _refine_recipient(self, texts_by_field: dict[str, str], find_code: FindCode) -> str:
@@ -75,7 +75,7 @@ class CrossFieldRules:
             has_personal_data = texts_by_field["birth"] or texts_by_field["honorific"]
             is_whole_cell_a_name = (
                 person.honorific
-                or nominee_cells.is_unit_name(name_cell)
+                or nominee_cell_parsing.is_unit_name(name_cell)
                 or stated_kind not in {"", SubjectKind.INDIVIDUAL}
             )
             name = name_cell if is_whole_cell_a_name else person.name
@@ -103,7 +103,7 @@ class CrossFieldRules:
         unit_finder = self._units
         section = texts_by_field.pop(SECTION, "")
         workplace = texts_by_field["workplace"].replace("\n", ", ")
-        if workplace and job_titles.is_job_title(workplace) and not nominee_cells.is_unit_name(workplace):
+        if workplace and job_titles.is_job_title(workplace) and not nominee_cell_parsing.is_unit_name(workplace):
             post, workplace = unit_finder.split_post(workplace)
             texts_by_field["post"] = texts_by_field["post"] or post
         elif not workplace:
@@ -140,7 +140,7 @@ class CrossFieldRules:
     def _refine_award(self, texts_by_field: dict[str, str], subject_kind: str, find_code: FindCode) -> None:
         """Normalize the award's name in ``texts_by_field``, and fill in the kind and deciding body that its wording implies."""
         award_text = texts_by_field["award"]
-        awarding_body = texts_by_field.pop(title_facts.AWARDING_BODY, "")
+        awarding_body = texts_by_field.pop(heading_parsing.AWARDING_BODY, "")
         if not award_text:
             return
 

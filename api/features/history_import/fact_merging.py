@@ -1,6 +1,6 @@
 """Merges a row's ratings and initiatives into the entries of its awards for the same year."""
 
-from api.features.history_import.title_facts import (
+from api.features.history_import.heading_parsing import (
     AWARD,
     FACTS,
     INITIATIVE,

@@ -8,8 +8,7 @@ import re
 from collections.abc import Callable, Collection, Mapping, Sequence
 from itertools import chain
 
-from api.features.history_import.row_facts import RowFacts, Slot
-from api.features.history_import.title_facts import (
+from api.features.history_import.heading_parsing import (
     AWARD,
     DECISION,
     DETAILS,
@@ -20,11 +19,12 @@ from api.features.history_import.title_facts import (
     is_result_heading,
     read_headings,
 )
+from api.features.history_import.row_fact_parsing import RowFacts, Slot
 from suyton.adapters.spreadsheets.remarks import to_question_text
 from suyton.adapters.spreadsheets.spreadsheet_format import RowPart
 from suyton.adapters.spreadsheets.tables import SheetRow, Table
-from suyton.domain.record.earlier_awards import find_award_name
-from suyton.domain.text.award_phrases import normalize_award_phrase
+from suyton.domain.record.award_text_parsing import find_award_name
+from suyton.domain.text.award_guessing import normalize_award_phrase
 from suyton.domain.text.parse_results import Reading
 from suyton.domain.text.refusal_phrases import says_not_granted, says_revoked
 

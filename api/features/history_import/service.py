@@ -7,20 +7,20 @@ from hashlib import sha256
 from io import BytesIO
 
 from api.features.history_import.workflow_starter import HistoryImportStarter
-from api.services.acts.caller_context import get_actor_key_and_time
-from api.services.derived_ids import derive_id_from_key
+from api.services.acts.caller_key_and_province import get_actor_key_and_time
+from api.services.idempotent_ids import derive_id_from_key
 from api.services.visibility import check_visible, compute_visibility
 from suyton.adapters.features.history_import.store import decode_batch
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.queries.visibility import Visibility
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Receipt
-from suyton.domain.authority import Actor, Role
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import NotAuthorised
 from suyton.domain.features.history_import.model import HistoryImport, HistoryProgress, ImportAct
 from suyton.domain.features.history_import.plan import find_complete_years
 from suyton.domain.procedure import Act
+from suyton.domain.roles_and_permissions import Actor, Role
 from suyton.domain.units.organisation import Province
 from suyton.ports import DocumentStore
 

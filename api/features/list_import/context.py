@@ -5,16 +5,16 @@ from dataclasses import dataclass
 from datetime import date, datetime
 from functools import cached_property
 
-from api.features.list_import.messages import Localized
-from api.services.acts.dispatcher import Acts
+from api.features.list_import.localized_text import Localized
+from api.services.acts.service_container import Acts
 from api.services.background.bulk_acts import BulkActRunner
 from api.services.files import FileAccess
 from api.services.queries.display_names import DisplayNames
 from api.services.visibility import compute_visibility, get_staff_province_id, get_user_province_id
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.queries.visibility import Visibility
-from suyton.domain.authority import Actor
-from suyton.domain.calendar import to_local_date
+from suyton.domain.roles_and_permissions import Actor
+from suyton.domain.working_days import to_local_date
 from suyton.ports import Rulebooks
 from suyton.wording import Language, Wording
 

@@ -11,18 +11,18 @@ from suyton.adapters.spreadsheets.headings import ColumnPatterns, normalize_head
 from suyton.adapters.spreadsheets.spreadsheet_format import Column, FindCode, RowPart, SpreadsheetFormat
 from suyton.adapters.spreadsheets.user_mapping import SpreadsheetMapping
 from suyton.domain.accounts.state import Office
-from suyton.domain.authority import UNIT_LEVEL_ROLES, Role
-from suyton.domain.features.list_import.similar_names import SimilarUnitNames
-from suyton.domain.names import KnownNames, fix_all_caps
+from suyton.domain.features.list_import.similar_unit_names import SimilarUnitNames
+from suyton.domain.name_matching import KnownNames, fix_all_caps
+from suyton.domain.roles_and_permissions import UNIT_LEVEL_ROLES, Role
 from suyton.domain.text.job_titles import guess_user_role
-from suyton.domain.text.nominee_cells import (
+from suyton.domain.text.nominee_cell_parsing import (
     has_several_names_or_remark,
     is_person_rather_than_unit,
     is_unit_name,
     split_person_cell,
 )
 from suyton.domain.text.parse_results import get_value
-from suyton.domain.text.phrases import (
+from suyton.domain.text.phrase_matching import (
     MAX_PHRASE_LENGTH,
     find_all,
     find_code_by_label_words,

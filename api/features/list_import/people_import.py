@@ -5,7 +5,7 @@ from dataclasses import dataclass, replace
 from functools import partial
 
 from api.features.list_import.context import ImportContext
-from api.features.list_import.import_steps import (
+from api.features.list_import.import_plan import (
     ImportPlan,
     ImportStep,
     build_dry_run_act,
@@ -19,9 +19,9 @@ from suyton.adapters.spreadsheets.spreadsheet_format import ParsedSpreadsheet, Q
 from suyton.domain.accounts.procedure import PersonStage
 from suyton.domain.accounts.requests import LOGIN_PATTERN, AdmitPerson, Appoint
 from suyton.domain.accounts.state import Office, Person
-from suyton.domain.authority import REQUIRED_ROLES, UNIT_LEVEL_ROLES, Role
 from suyton.domain.errors import DomainError, OfficeUnknown
-from suyton.domain.names import canonicalize_name, is_same_name, slugify_name
+from suyton.domain.name_matching import canonicalize_name, is_same_name, slugify_name
+from suyton.domain.roles_and_permissions import REQUIRED_ROLES, UNIT_LEVEL_ROLES, Role
 from suyton.domain.text.parse_results import get_value
 
 SEATS = 9

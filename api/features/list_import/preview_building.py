@@ -4,8 +4,8 @@ from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from itertools import islice
 
-from api.features.list_import.import_steps import format_grouped_cell_errors
-from api.features.list_import.list_preview import (
+from api.features.list_import.import_plan import format_grouped_cell_errors
+from api.features.list_import.preview_model import (
     ColumnPreview,
     FieldOption,
     ListPreview,
@@ -22,7 +22,7 @@ from api.features.list_import.preview_questions import (
 )
 from api.features.list_import.preview_rows import ROWS_PER_PAGE, Origin, PreviewRows
 from api.features.list_import.service import SpreadsheetFindings
-from api.services.skipped_rows import Translator
+from api.services.skipped_spreadsheet_rows import Translator
 from suyton.adapters.spreadsheets.cells import WORD_TABLE_TITLE
 from suyton.adapters.spreadsheets.headings import is_row_number_heading
 from suyton.adapters.spreadsheets.spreadsheet_format import (
@@ -33,10 +33,10 @@ from suyton.adapters.spreadsheets.spreadsheet_format import (
 from suyton.adapters.spreadsheets.tables import Table
 from suyton.adapters.spreadsheets.user_mapping import IGNORED
 from suyton.adapters.spreadsheets.workbook_builder import format_column_letters
-from suyton.domain.names import canonicalize_name
+from suyton.domain.name_matching import canonicalize_name
 from suyton.domain.rules.award_rules import SubjectKind
 from suyton.domain.text.parse_results import get_value
-from suyton.domain.text.phrases import trim
+from suyton.domain.text.phrase_matching import trim
 
 SAMPLES_SHOWN = 3
 UNUSED_TEXTS_SHOWN = 10

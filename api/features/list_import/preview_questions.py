@@ -4,13 +4,13 @@ from collections import Counter
 from collections.abc import Iterable
 from dataclasses import replace
 
-from api.features.list_import.import_steps import NEW, SAME_AS, AmbiguousName
-from api.features.list_import.list_preview import (
+from api.features.list_import.import_plan import NEW, SAME_AS, AmbiguousName
+from api.features.list_import.preview_model import (
     ListOption,
     QuestionPreview,
 )
 from api.features.list_import.service import RowResult, SpreadsheetFindings
-from api.services.skipped_rows import Translator
+from api.services.skipped_spreadsheet_rows import Translator
 from suyton.adapters.spreadsheets.spreadsheet_format import (
     LAYOUT_QUESTIONS,
     REMARK,

@@ -4,7 +4,7 @@ from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator
 from math import ceil
 
-from api.features.list_import.list_preview import (
+from api.features.list_import.preview_model import (
     RowFilter,
     RowPreview,
     RowState,
@@ -14,7 +14,7 @@ from api.features.list_import.preview_questions import (
     shorten_text,
 )
 from api.features.list_import.service import RowResult, SpreadsheetFindings
-from api.services.skipped_rows import Translator, format_cell_ref
+from api.services.skipped_spreadsheet_rows import Translator, format_cell_ref
 from suyton.adapters.spreadsheets.remarks import to_question_text
 from suyton.adapters.spreadsheets.row_kinds import HEADING_REASONS
 from suyton.adapters.spreadsheets.spreadsheet_format import (
@@ -24,7 +24,7 @@ from suyton.adapters.spreadsheets.spreadsheet_format import (
 )
 from suyton.adapters.spreadsheets.tables import SheetRow, Table
 from suyton.adapters.spreadsheets.user_mapping import IGNORED
-from suyton.domain.names import fold_for_search
+from suyton.domain.name_matching import fold_for_search
 
 ROWS_PER_PAGE = 100
 """Of a long spreadsheet, the preview shows this many rows and distinct errors."""

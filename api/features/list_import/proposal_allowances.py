@@ -8,7 +8,7 @@ from api.features.list_import.context import ImportContext
 from api.services.queries.allowances import list_uses_if_proposed
 from suyton.domain.errors import DomainError
 from suyton.domain.nomination.allowance_use import AllowanceUse, check_within_allowances
-from suyton.domain.nomination.incidents import AllowanceReason
+from suyton.domain.nomination.outcomes_and_incidents import AllowanceReason
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.rules.allowance import IfExceeded
 

@@ -13,22 +13,22 @@ from suyton.adapters.spreadsheets.column_guesses import PLACES_AND_CONTACTS, TIC
 from suyton.adapters.spreadsheets.headings import ColumnPatterns, Header
 from suyton.adapters.spreadsheets.spreadsheet_format import Column, FindCode, SpreadsheetFormat
 from suyton.adapters.spreadsheets.user_mapping import IGNORED, UNCLEAR_MARK, SpreadsheetMapping
-from suyton.domain.names import fix_all_caps, is_same_name
+from suyton.domain.name_matching import fix_all_caps, is_same_name
 from suyton.domain.nomination.nominee_details import (
     INDIVIDUAL_ONLY_FIELDS,
     Honorific,
     Particulars,
     requires_state_order,
 )
-from suyton.domain.nomination.recipient_line import build_recipient_line
-from suyton.domain.record.earlier_awards import count_awards
+from suyton.domain.nomination.printed_recipient_line import build_recipient_line
+from suyton.domain.record.award_text_parsing import count_awards
 from suyton.domain.record.identity import is_name_of_unit
 from suyton.domain.rules.award_rules import NON_UNIT_SUBJECT_KINDS, CommendationKind, Occupation, SubjectKind
 from suyton.domain.rules.rulebook import AwardRule
-from suyton.domain.text import award_phrases, job_titles, nominee_cells
+from suyton.domain.text import award_guessing, job_titles, nominee_cell_parsing
 from suyton.domain.text.date_parsing import read_birth
 from suyton.domain.text.parse_results import Guessed, Read, Reading, get_value
-from suyton.domain.text.phrases import find_all, match_start, match_whole, normalize_phrase
+from suyton.domain.text.phrase_matching import find_all, match_start, match_whole, normalize_phrase
 from suyton.wording import Language
 
 NAME = "subject_name"
@@ -49,16 +49,16 @@ NAME_COLUMN_PATTERNS = ColumnPatterns(
     lookalikes="họ (và )?tên (của )?(người )?(đứng đầu|đại diện|liên hệ|thủ trưởng|ký|lập|nhập)",
     parts=NAME_PARTS,
     fallbacks=("tập thể|cá nhân", "(tên )?(cơ quan )?đơn vị( được .*)?", "đối tượng"),
-    recognize=lambda text: nominee_cells.is_person_name(text) or nominee_cells.is_unit_name(text),
+    recognize=lambda text: nominee_cell_parsing.is_person_name(text) or nominee_cell_parsing.is_unit_name(text),
     outranks_fallbacks=lambda heading, text: (
-        not find_all(_OTHER_NAMES, heading) and nominee_cells.is_person_rather_than_unit(text)
+        not find_all(_OTHER_NAMES, heading) and nominee_cell_parsing.is_person_rather_than_unit(text)
     ),
 )
 # The headings say “form of commendation”, “title”, “proposed” or “award”.
 AWARD_COLUMN_PATTERNS = ColumnPatterns(
     pattern="hình thức|danh hiệu|đề nghị( khen| tặng| công nhận| xét|$)|(mức|loại) khen|khen thưởng$",
-    read_label=award_phrases.get_label_if_names_award,
-    split=award_phrases.split_awards,
+    read_label=award_guessing.get_label_if_names_award,
+    split=award_guessing.split_awards,
     skips_earlier_years=True,
     tick_words=("đề nghị",),
 )
@@ -66,7 +66,7 @@ AWARD_COLUMN_PATTERNS = ColumnPatterns(
 _SUMMARY_COLUMN_PATTERNS = ColumnPatterns(
     pattern="(tóm tắt |trích ngang |nội dung )?thành tích|tóm tắt|lý do|nội dung|trích yếu",
     recognize=lambda text: (
-        text.count(" ") >= 3 and not (job_titles.is_job_title(text) or nominee_cells.is_person_name(text))
+        text.count(" ") >= 3 and not (job_titles.is_job_title(text) or nominee_cell_parsing.is_person_name(text))
     ),
 )
 # The headings say which level or body awards or decides.
@@ -169,8 +169,8 @@ def build_subject_kind_column(ctx: ColumnContext, choices: Mapping[str, str], na
         not_understood="cell_fault.no_subject_kind",
         column_patterns=ColumnPatterns(
             _SUBJECT_KIND_HEADING,
-            recognize=nominee_cells.read_subject_kind_label,
-            read_label=nominee_cells.read_subject_kind_label,
+            recognize=nominee_cell_parsing.read_subject_kind_label,
+            read_label=nominee_cell_parsing.read_subject_kind_label,
         ),
         derived_from=name_field,
         shown_under=name_field,
@@ -179,9 +179,9 @@ def build_subject_kind_column(ctx: ColumnContext, choices: Mapping[str, str], na
 
 def _guess_subject_kind(offered_kinds: Collection[str], text: str) -> str:
     """Guess the kind of recipient from a label such as “Khen thưởng cá nhân”, or from a name."""
-    if (kind := nominee_cells.read_subject_kind_label(text)) in offered_kinds:
+    if (kind := nominee_cell_parsing.read_subject_kind_label(text)) in offered_kinds:
         return kind
-    reading = nominee_cells.read_subject_kind(text)
+    reading = nominee_cell_parsing.read_subject_kind(text)
     return reading.value if isinstance(reading, Guessed) else ""
 
 
@@ -225,7 +225,7 @@ def list_proposal_columns(
             width=44,
             choices=build_choices("award", (rule.id for rule in rules)),
             is_needed=True,
-            guess=award_phrases.guess_award,
+            guess=award_guessing.guess_award,
             column_patterns=AWARD_COLUMN_PATTERNS,
             asks_if_empty=True,
         ),
@@ -363,11 +363,11 @@ def _ignore_grounds(
     A column is ignored only if none of its sampled cells names the award that the spreadsheet's title proposes.
     """
     title = title_values.get("award_id", "")
-    proposed_award_id = award_phrases.guess_award(title) if count_awards(title) == 1 else ""
+    proposed_award_id = award_guessing.guess_award(title) if count_awards(title) == 1 else ""
 
     def is_grounds(column: int) -> bool:
         phrase = header.normalize_heading(column)
-        award_ids = {award_phrases.guess_award(cell) for cell in samples_by_column.get(column, ())} - {""}
+        award_ids = {award_guessing.guess_award(cell) for cell in samples_by_column.get(column, ())} - {""}
         # “Đề nghị” means “proposed”.
         is_of_a_year = find_all(r"20\d\d", phrase) and not find_all("đề nghị", phrase)
         return bool(award_ids and proposed_award_id not in award_ids and (is_of_a_year or find_all(_GROUNDS, phrase)))
@@ -381,19 +381,19 @@ def _ignore_grounds(
 
 def _add_body_to_award(award_text: str, awarding_body: str, find_code: FindCode) -> str:
     """Append the awarding body to an award's name if needed. If the two conflict, join them with `UNCLEAR_MARK`."""
-    phrase = award_phrases.normalize_award_phrase(award_text)
+    phrase = award_guessing.normalize_award_phrase(award_text)
     name_match = match_start(_AWARD_NEEDING_BODY, phrase)
     if not (name_match and awarding_body):
         return award_text
     if name_match[0] == phrase:
         return f"{award_text} {awarding_body}"
-    is_same_award = award_phrases.guess_award(f"{name_match[0]} {awarding_body}") == find_code("award_id", award_text)
+    is_same_award = award_guessing.guess_award(f"{name_match[0]} {awarding_body}") == find_code("award_id", award_text)
     return award_text if is_same_award else award_text + UNCLEAR_MARK + awarding_body
 
 
 def _has_doubtful_name(texts_by_field: Mapping[str, str], find_code: FindCode) -> bool:
     is_person = find_code("subject_kind", texts_by_field["subject_kind"]) == SubjectKind.INDIVIDUAL
-    return nominee_cells.has_several_names_or_remark(texts_by_field["subject_name"], is_person=is_person)
+    return nominee_cell_parsing.has_several_names_or_remark(texts_by_field["subject_name"], is_person=is_person)
 
 
 def _row_lacks_award_and_summary(texts_by_field: Mapping[str, str], mapped_fields: Collection[str]) -> bool:
@@ -452,11 +452,11 @@ class _ProposalRefiner:
         """Infer the kind of nominee from the name and post, preferring a kind that the award allows."""
         allowed_kinds = rule.subjects if rule else tuple(SubjectKind)
         if is_name_of_unit(name, [self.unit_name], "") and not stated_kind:
-            if SubjectKind.ENTERPRISE in allowed_kinds and nominee_cells.is_unit_name(name):
-                return Read(nominee_cells.guess_subject_kind(name))
+            if SubjectKind.ENTERPRISE in allowed_kinds and nominee_cell_parsing.is_unit_name(name):
+                return Read(nominee_cell_parsing.guess_subject_kind(name))
             return Read(SubjectKind.COLLECTIVE)
 
-        kind_from_name = nominee_cells.read_subject_kind(name, stated_kind)
+        kind_from_name = nominee_cell_parsing.read_subject_kind(name, stated_kind)
         kind = get_value(kind_from_name)
         if stated_kind:
             return kind_from_name
@@ -476,7 +476,7 @@ class _ProposalRefiner:
 
     def _normalise_individual_row(self, texts_by_field: dict[str, str], find_code: FindCode) -> None:
         """Sort the texts of a person's row into name, honorific, post, workplace (``address``) and occupation."""
-        person = nominee_cells.split_person_cell(texts_by_field[NAME])
+        person = nominee_cell_parsing.split_person_cell(texts_by_field[NAME])
         texts_by_field[NAME] = person.name
         texts_by_field["honorific"] = texts_by_field["honorific"] or person.honorific
 

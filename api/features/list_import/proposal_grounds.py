@@ -7,8 +7,8 @@ from api.features.list_import.service import RowResult
 from suyton.adapters.spreadsheets.spreadsheet_format import Question
 from suyton.domain.documents import DocumentReference
 from suyton.domain.nomination.candidature import Candidature
+from suyton.domain.record.award_suggestions import choose_ground_id
 from suyton.domain.record.record import Claim, SubjectRecord
-from suyton.domain.record.suggestions import choose_ground_id
 from suyton.domain.rules.rulebook import Rulebook
 
 GROUND = "ground_id"

@@ -6,7 +6,7 @@ from io import BytesIO
 from typing import BinaryIO
 
 from api.features.list_import.context import ImportContext
-from api.features.list_import.import_steps import AmbiguousName, format_grouped_cell_errors
+from api.features.list_import.import_plan import AmbiguousName, format_grouped_cell_errors
 from suyton.adapters.spreadsheets.cells import FileUnusable
 from suyton.adapters.spreadsheets.entry_reading import parse_spreadsheet
 from suyton.adapters.spreadsheets.score_sheet_reading import CellError
@@ -17,7 +17,7 @@ from suyton.domain.audit import Receipt, hash_user_input
 from suyton.domain.bulk_acts import BulkAct
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import DossierIncomplete, ListChanged, ListFaulty
-from suyton.domain.text.award_phrases import read_title_school_year, read_title_years
+from suyton.domain.text.award_guessing import read_title_school_year, read_title_years
 
 ImportResult = Receipt | BulkAct | None
 """The last receipt, the progress of a background import, or None if nothing was new."""

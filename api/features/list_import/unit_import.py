@@ -6,7 +6,7 @@ from functools import partial
 
 from api.features.list_import.bloc_year_import import plan_bloc_membership_changes
 from api.features.list_import.context import ImportContext
-from api.features.list_import.import_steps import (
+from api.features.list_import.import_plan import (
     SAME_AS,
     ImportNameMatcher,
     ImportPlan,
@@ -18,14 +18,14 @@ from api.features.list_import.import_steps import (
 )
 from api.features.list_import.service import find_other_title_year
 from api.features.list_import.unit_columns import DEPUTY, LEADER
-from api.services.years import find_year_to_plan
+from api.services.default_years import find_year_to_plan
 from suyton.adapters.spreadsheets.score_sheet_reading import CellError
 from suyton.adapters.spreadsheets.spreadsheet_format import ParsedSpreadsheet, Question, SpreadsheetEntry
 from suyton.adapters.spreadsheets.user_mapping import IGNORED
 from suyton.domain.errors import DomainError
-from suyton.domain.names import KnownNames, canonicalize_name
+from suyton.domain.name_matching import KnownNames, canonicalize_name
 from suyton.domain.rules.award_rules import UnitKind
-from suyton.domain.units import changes
+from suyton.domain.units import lifecycle
 from suyton.domain.units.kinds import guess_unit_kind
 from suyton.domain.units.organisation import Unit, UnitHistories, UnitHistory
 
@@ -163,7 +163,7 @@ def _dry_run_unit_changes(
     act = build_dry_run_act(ctx)
     stored_units = ctx.name_lookup.unit_histories
     standing_body_id = ctx.name_lookup.provinces_by_id[ctx.province_id].standing_body_id
-    name_index = changes.UnitNameIndex(_get_province_unit_histories(ctx).values(), ctx.today)
+    name_index = lifecycle.UnitNameIndex(_get_province_unit_histories(ctx).values(), ctx.today)
     cells_with_errors = {error.place for error in plan.errors}
     planned_units = dict(stored_units.by_id)
 
@@ -173,14 +173,14 @@ def _dry_run_unit_changes(
             if unit_id not in planned_units:
                 planned_units[unit_id] = UnitHistory(unit_id, unit.name)
                 name_index.add(
-                    changes.create_unit(name_index.find_conflicts(unit), unit, LISTED, standing_body_id, act).state
+                    lifecycle.create_unit(name_index.find_conflicts(unit), unit, LISTED, standing_body_id, act).state
                 )
             elif unit_id in stored_units.by_id:
                 if row.values["bloc"]:
                     stored_units.check_active(unit_id, ctx.today)
                 if unit.kind and unit.kind is not stored_units.get_history(unit_id).kind:
-                    scopes = changes.build_role_scopes(standing_body_id, ctx.province_id)
-                    changes.set_unit_kind(stored_units, unit_id, unit.kind, scopes, act)
+                    scopes = lifecycle.build_role_scopes(standing_body_id, ctx.province_id)
+                    lifecycle.set_unit_kind(stored_units, unit_id, unit.kind, scopes, act)
         except DomainError as refusal:
             if cells_with_errors.isdisjoint(row.cell_refs.values()):
                 plan.errors.append(convert_refusal_to_cell_error(ctx, row, "name", refusal))
@@ -199,7 +199,7 @@ def _plan_parent_changes(
     for unit_id, row in unit_ids_and_rows:
         for name in filter(None, (row.values["name"], row.values["short_name"])):
             known_names.add_name(unit_id, name)
-    scopes = changes.build_role_scopes(
+    scopes = lifecycle.build_role_scopes(
         ctx.name_lookup.provinces_by_id[ctx.province_id].standing_body_id, ctx.province_id
     )
     act = build_dry_run_act(ctx)
@@ -230,7 +230,7 @@ def _plan_parent_changes(
             plan.errors.append(row.build_cell_error("parent", "fault.parent_unknown", given=parent_name))
         elif parent_id not in {IGNORED, histories_by_unit_id[unit_id].parent_id}:
             try:
-                histories_by_unit_id[unit_id] = changes.set_unit_parent(
+                histories_by_unit_id[unit_id] = lifecycle.set_unit_parent(
                     UnitHistories(histories_by_unit_id), unit_id, parent_id, scopes, act
                 ).state
             except DomainError as refusal:

@@ -15,14 +15,14 @@ from api.pages.base.dependencies import SignedIn
 from api.pages.base.exports import FileKind, export_rows_as_file, format_export_time, truncate_export
 from api.pages.base.form_parsing import parse_year
 from api.pages.history.filters import parse_filter_period
-from api.web.routing import SnapshotRoute
+from api.web.route_classes import SnapshotRoute
 from suyton.adapters.features.reports.exceptions_store import ExceptionFilter, ExceptionPeriod, YearExceptions
 from suyton.adapters.persistence.paging import iterate_pages
 from suyton.adapters.spreadsheets.cells import Value
 from suyton.domain.audit import SealedEntry
 from suyton.domain.audit_exceptions import AuditException, ExceptionSource
-from suyton.domain.calendar import start_of_day
 from suyton.domain.exception_kinds import ExceptionKind
+from suyton.domain.working_days import start_of_day
 
 router = APIRouter(route_class=SnapshotRoute)
 

@@ -7,18 +7,18 @@ from fastapi import APIRouter, Depends, Query
 
 from api.features.reports.exceptions_service import find_procedure_departures
 from api.routes.paging import RequestedPage
-from api.routes.query_params import CallerVisibility
+from api.routes.read_dependencies import CallerVisibility
 from api.schemas import examples
 from api.schemas.responses import Listed
-from api.web.auth.identity import SignedIn
+from api.web.auth.authentication import SignedIn
 from api.web.container import DatabaseDep
-from api.web.route_docs import describe, describe_list
-from api.web.routing import JsonRoute
+from api.web.openapi_responses import describe, describe_list
+from api.web.route_classes import JsonRoute
 from suyton.adapters.features.reports.exceptions_store import ExceptionFilter
 from suyton.domain import errors
 from suyton.domain.audit_exceptions import AuditException, ExceptionSource
-from suyton.domain.calendar import HANOI
 from suyton.domain.exception_kinds import ExceptionKind
+from suyton.domain.working_days import HANOI
 
 router = APIRouter(prefix="/exceptions", tags=["exceptions"], route_class=JsonRoute)
 

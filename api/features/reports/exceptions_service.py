@@ -7,9 +7,9 @@ from suyton.adapters.features.reports.exceptions_store import ExceptionFilter, Y
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.queries.visibility import Visibility
 from suyton.adapters.rules.rule_packs import load_legal_procedures
-from suyton.domain.authority import CENTRAL_ROLES
 from suyton.domain.errors import NotAuthorised
 from suyton.domain.exception_kinds import ExceptionKind
+from suyton.domain.roles_and_permissions import CENTRAL_ROLES
 
 
 def find_procedure_departures(

@@ -9,10 +9,10 @@ from api.features.reports.honours_service import HonourIndex
 from api.pages.base.context import PageContext
 from api.pages.base.dependencies import SignedIn
 from api.pages.base.exports import FileKind, export_rows_as_file
-from api.web.routing import SnapshotRoute
+from api.web.route_classes import SnapshotRoute
 from suyton.adapters.spreadsheets.cells import Value
-from suyton.domain.authority import Role
 from suyton.domain.record.honours_by_year import YearsHonoured
+from suyton.domain.roles_and_permissions import Role
 
 router = APIRouter(prefix="/honours", route_class=SnapshotRoute)
 

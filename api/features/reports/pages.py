@@ -15,17 +15,17 @@ from fastapi import APIRouter
 from starlette.responses import Response
 
 from api.features.exemplars.queries import count_exemplars
-from api.features.reports.yearly_pages import find_sole_readable_province
+from api.features.reports.ministry_table_pages import find_sole_readable_province
 from api.pages.base.context import TRANSIENT_PARAMS, PageContext
 from api.pages.base.dependencies import SignedIn
 from api.pages.base.exports import FileKind, export_rows_as_file
 from api.pages.base.form_parsing import parse_year
-from api.pages.base.nomination_filter import OPEN_STATIONS
-from api.web.routing import SnapshotRoute
+from api.pages.base.nomination_filter_parsing import OPEN_STATIONS
+from api.web.route_classes import SnapshotRoute
 from suyton.adapters.features.reports.store import HONOURED_STAGES, Figures, Honoured, Month, OpenCases, Pace
 from suyton.adapters.persistence.queries.nomination_filters import NominationFilter
 from suyton.adapters.spreadsheets.cells import Value
-from suyton.domain.ministry_tables import get_reporting_period
+from suyton.domain.ministry_report_tables import get_reporting_period
 from suyton.domain.rules.award_rules import CommendationKind, SubjectKind
 
 router = APIRouter(route_class=SnapshotRoute)

@@ -6,18 +6,18 @@ from fastapi import APIRouter
 
 from api.features.exemplars.queries import count_exemplars
 from api.features.reports.schemas import STATISTICS
-from api.routes.query_params import AsOf, CallerProvince, CallerVisibility, YearOrDefault
+from api.routes.read_dependencies import AsOf, CallerProvince, CallerVisibility, YearOrDefault
 from api.web.container import AppContainer, CaseQueriesDep, RulebooksDep
-from api.web.route_docs import describe
-from api.web.routing import JsonRoute
+from api.web.openapi_responses import describe
+from api.web.route_classes import JsonRoute
 from suyton.adapters.features.reports.store import Figures
 from suyton.adapters.features.reports.timeliness import Timeliness
 from suyton.adapters.persistence.queries.nomination_filters import NominationFilter
-from suyton.domain.calendar import end_of_day, to_local_date
 from suyton.domain.features.exemplars.model import ExemplarCounts
 from suyton.domain.features.reports.timeliness import KindTime, StageTime
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.rules.award_rules import CommendationKind
+from suyton.domain.working_days import end_of_day, to_local_date
 
 router = APIRouter(prefix="/statistics", tags=["statistics"], route_class=JsonRoute)
 

@@ -5,17 +5,17 @@ from dataclasses import dataclass
 from datetime import UTC, datetime
 from functools import partial
 
-from api.services.acts.caller_context import find_administered_province, get_actor_key_and_time
-from api.services.derived_ids import derive_id_from_key
+from api.services.acts.caller_key_and_province import find_administered_province, get_actor_key_and_time
+from api.services.idempotent_ids import derive_id_from_key
 from api.services.visibility import check_visible
 from suyton.adapters.features.webhooks.sender import add_new_webhook_key_pair
 from suyton.adapters.payloads.cipher import Secrets
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Receipt
-from suyton.domain.authority import Actor, Role
 from suyton.domain.event import check_event_types
 from suyton.domain.features.webhooks.model import ChangeKey, OnSubscription, Subscribe, Subscription
+from suyton.domain.roles_and_permissions import Actor, Role
 from suyton.ports import Rulebooks
 
 

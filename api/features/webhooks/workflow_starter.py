@@ -7,9 +7,9 @@ from api.services.background.periodic_task import PeriodicTask
 from suyton.adapters.features.webhooks.store import Subscriptions
 from suyton.adapters.temporal.connection import RPC_LIMIT
 from suyton.adapters.threads import run_in_threadpool
-from suyton.domain.chains import parse_chain
+from suyton.domain.case_references import parse_chain
 from workflows.base.ids import TASK_QUEUE
-from workflows.features.webhooks import SubscriptionWorkflow
+from workflows.features.webhook_delivery import SubscriptionWorkflow
 
 
 class SubscriptionStarter(PeriodicTask):

@@ -13,7 +13,7 @@ from api.pages.base.form_parsing import (
     RedisplayedForm,
     read_posted_form,
 )
-from api.web.routing import SnapshotRoute
+from api.web.route_classes import SnapshotRoute
 from suyton.domain.errors import PasswordShort, PasswordTooWeak
 
 router = APIRouter(route_class=SnapshotRoute)

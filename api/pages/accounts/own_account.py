@@ -10,7 +10,7 @@ from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
 from api.errors import SignInRefused
-from api.pages.accounts.accounts import list_substitute_options
+from api.pages.accounts.staff_accounts import list_substitute_options
 from api.pages.base.act_forms import FormOptions, FormOptionsByRequest, build_fillable_act_forms
 from api.pages.base.act_submission import submit_act_form
 from api.pages.base.context import PageContext
@@ -21,10 +21,10 @@ from api.pages.base.form_parsing import (
     FormError,
     read_form_password,
 )
-from api.pages.decisions.certificate_tests import can_test_signing_certificate
-from api.web.auth.identity import change_password, read_session_secret
+from api.pages.decisions.signing_certificate_trial import can_test_signing_certificate
+from api.web.auth.authentication import change_password, read_session_secret
 from api.web.files import build_file_response
-from api.web.routing import SnapshotRoute
+from api.web.route_classes import SnapshotRoute
 from suyton.adapters.persistence.history.entry_filters import HistoryFilter
 from suyton.adapters.persistence.paging import iterate_pages
 from suyton.domain.accounts.requests import (
@@ -32,8 +32,8 @@ from suyton.domain.accounts.requests import (
     EnterAbsence,
 )
 from suyton.domain.accounts.state import Person
-from suyton.domain.authority import STAND_IN_ROLES
 from suyton.domain.email_preferences import EMAIL_ADDRESS_PATTERN, EmailFrequency, EmailPreferences, EmailTopic
+from suyton.domain.roles_and_permissions import STAND_IN_ROLES
 
 router = APIRouter(route_class=SnapshotRoute)
 

@@ -28,7 +28,7 @@ from api.pages.base.context import PageContext
 from api.pages.base.dependencies import SignedIn
 from api.pages.base.form_handling import handle_submitted_form
 from api.pages.base.form_parsing import Form, RedisplayedForm, Review, parse_year
-from api.pages.base.receipts import AnyReceipt
+from api.pages.base.receipt_cookie import AnyReceipt
 from api.pages.base.review_step import require_review_confirmed
 from api.services.papers.previews import PdfPreview, build_inline_preview
 from api.services.papers.samples import (
@@ -37,7 +37,7 @@ from api.services.papers.samples import (
     render_sample_docx,
     render_sample_pdf,
 )
-from api.services.queries.retention import (
+from api.services.queries.archive_retention import (
     format_dossier_title,
     get_dossier_end_date,
     get_dossier_start_date,
@@ -45,13 +45,13 @@ from api.services.queries.retention import (
     list_missing_papers,
 )
 from api.web.files import build_paper_or_page_response
-from api.web.routing import SnapshotRoute
+from api.web.route_classes import SnapshotRoute
 from suyton.adapters.rules.retention import load_retention_periods
-from suyton.domain.authority import Role
 from suyton.domain.decision.signing_mode import SigningMode
 from suyton.domain.decision.state import GOLDEN_BOOK_SERIES
 from suyton.domain.documents import DocumentKind, DraftPaper
 from suyton.domain.request import get_request_name
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.units.document_settings import OwnOffice
 from suyton.domain.units.province_requests.administration import HandOver
 from suyton.domain.units.province_requests.documents import (
@@ -64,8 +64,8 @@ from suyton.domain.units.province_requests.documents import (
 )
 from suyton.domain.units.province_requests.signing import ChooseReviewingBodies, ChooseSigningMode
 from suyton.domain.units.province_settings import OnProvinceSettings
-from suyton.papers.draft_samples import KINDS_WITH_SAMPLES
 from suyton.papers.issuing_office import LegalBasis
+from suyton.papers.sample_papers import KINDS_WITH_SAMPLES
 
 router = APIRouter(prefix="/provinces", route_class=SnapshotRoute)
 

@@ -9,8 +9,13 @@ from fastapi import APIRouter, HTTPException
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
-from api.pages.admin.own_award_form import build_own_award_form
-from api.pages.admin.rules import get_current_rule_pack_edition, list_province_bloc_ids, list_rule_packs, may_set_rules
+from api.pages.admin.province_award_form import build_own_award_form
+from api.pages.admin.rule_packs import (
+    get_current_rule_pack_edition,
+    list_province_bloc_ids,
+    list_rule_packs,
+    may_set_rules,
+)
 from api.pages.base.act_forms import FormOptions, build_act_form
 from api.pages.base.act_parsing import parse_act_request
 from api.pages.base.act_submission import get_request_class_or_404
@@ -20,9 +25,9 @@ from api.pages.base.dependencies import SignedIn
 from api.pages.base.form_handling import handle_submitted_form
 from api.pages.base.form_parsing import Form, Review
 from api.pages.base.formatting import Options
-from api.pages.base.receipts import AnyReceipt
+from api.pages.base.receipt_cookie import AnyReceipt
 from api.pages.base.review_step import require_review_confirmed
-from api.web.routing import SnapshotRoute
+from api.web.route_classes import SnapshotRoute
 from suyton.adapters.rules.province_rules import (
     SETTABLE_RULES,
     SettableRule,
@@ -35,11 +40,10 @@ from suyton.adapters.rules.province_rules import (
     list_required_paper_kinds,
     list_valid_routes,
 )
-from suyton.domain.calendar import is_working_day
 from suyton.domain.request import get_request_name
-from suyton.domain.rules.edition import Edition, Stated, list_edition_differences
+from suyton.domain.rules.pack_display import Edition, Stated, list_edition_differences
 from suyton.domain.rules.province_rules import BASE_WAGE_RULE, BLOC_SCALE_PREFIX
-from suyton.domain.units.own_rule_requests import (
+from suyton.domain.units.province_rule_requests import (
     OWN_RULE_REQUESTS,
     OnOwnRules,
     SetAllowance,
@@ -49,6 +53,7 @@ from suyton.domain.units.own_rule_requests import (
     TakeBackDay,
     TakeBackRule,
 )
+from suyton.domain.working_days import is_working_day
 
 router = APIRouter(prefix="/rules", route_class=SnapshotRoute)
 

@@ -6,16 +6,16 @@ from dataclasses import dataclass
 
 from starlette.responses import Response
 
-from api.pages.admin.certificates import list_signers_and_seal_holder
+from api.pages.admin.signing_certificates import list_signers_and_seal_holder
 from api.pages.base.context import PageContext
 from api.pages.base.formatting import sort_options_by_name
 from api.pages.rounds.blocs import choose_year_to_plan
 from suyton.adapters.persistence.history.entry_filters import HistoryFilter
 from suyton.domain.accounts.state import Office, Person
-from suyton.domain.authority import REQUIRED_ROLES, Role
-from suyton.domain.decision.certificates import BoundCertificate
+from suyton.domain.decision.signing_certificates import BoundCertificate
 from suyton.domain.decision.signing_mode import SigningMode
 from suyton.domain.decision.state import format_decision_number
+from suyton.domain.roles_and_permissions import REQUIRED_ROLES, Role
 from suyton.domain.round.state import build_round_id
 from suyton.domain.units.organisation import Province
 from suyton.domain.units.province_procedure import OFFICE_ENTERED

@@ -12,13 +12,13 @@ from api.pages.base.dependencies import SignedIn
 from api.pages.base.form_handling import form_route, store_uploaded_files
 from api.pages.base.form_parsing import Form, read_fields_collecting_errors
 from api.pages.base.formatting import Options
-from api.pages.base.receipts import AnyReceipt
+from api.pages.base.receipt_cookie import AnyReceipt
 from api.web.middleware.body_limit import accepts_uploads
-from api.web.routing import SnapshotRoute
-from suyton.domain.authority import Assignment, Role
+from api.web.route_classes import SnapshotRoute
 from suyton.domain.decision import signing_assignments as assigning
 from suyton.domain.decision.signing_assignments import Assign, PaperDecision, RevokeAssignment
 from suyton.domain.decision.tasks import SIGNER_TASKS
+from suyton.domain.roles_and_permissions import Assignment, Role
 
 router = APIRouter(prefix="/assignments", route_class=SnapshotRoute)
 

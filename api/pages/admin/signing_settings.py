@@ -6,8 +6,8 @@ from urllib.parse import quote
 from fastapi import APIRouter, HTTPException
 from starlette.responses import Response
 
-from api.pages.admin.certificates import list_signers_and_seal_holder
 from api.pages.admin.provinces import check_province_staff, list_allowed_province_acts, render_province_tab
+from api.pages.admin.signing_certificates import list_signers_and_seal_holder
 from api.pages.base.act_forms import (
     FileField,
     FormOptions,
@@ -20,10 +20,10 @@ from api.pages.base.act_submission import allow_uploads_for, submit_act_form
 from api.pages.base.dependencies import SignedIn
 from api.pages.base.form_handling import handle_submitted_form
 from api.pages.base.form_parsing import Form
-from api.pages.base.receipts import AnyReceipt
+from api.pages.base.receipt_cookie import AnyReceipt
 from api.services.papers.samples import render_print_alignment_page
 from api.web.files import build_paper_or_page_response
-from api.web.routing import SnapshotRoute
+from api.web.route_classes import SnapshotRoute
 from suyton.domain.request import get_request_name
 from suyton.domain.units.document_settings import PrintShift, signature_picture_path
 from suyton.domain.units.province_requests.documents import ShiftPrint

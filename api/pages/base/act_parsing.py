@@ -12,13 +12,12 @@ from typing import Annotated, Any, Literal, TypeVar, Union, get_args, get_origin
 from api.pages.base.form_parsing import CHOICE_FIELD_PREFIX, Form, FormError, read_fields_collecting_errors
 from suyton.domain.accounts.requests import AdmitPerson, RenamePerson
 from suyton.domain.accounts.state import Successor
-from suyton.domain.authority import Actor
 from suyton.domain.ballot.ballot import Choice
 from suyton.domain.ballot.paper_count import PaperVotes
 from suyton.domain.case_creation import Opening
 from suyton.domain.documents import DocumentReference
 from suyton.domain.movement.state import MovementHonour
-from suyton.domain.names import has_visible_text
+from suyton.domain.name_matching import has_visible_text
 from suyton.domain.nomination.requests import ReturnForSupplement
 from suyton.domain.nomination.requests.main_steps import ProvenFact
 from suyton.domain.request import (
@@ -28,6 +27,7 @@ from suyton.domain.request import (
     map_field_markers,
     map_input_field_types,
 )
+from suyton.domain.roles_and_permissions import Actor
 from suyton.domain.sitting.state import Guest
 from suyton.domain.units.document_settings import OwnBasis
 from suyton.domain.units.province_requests.administration import FoundProvince

@@ -11,15 +11,15 @@ from starlette.responses import Response
 
 from api.pages.base.act_forms import ActEffects
 from api.pages.base.act_parsing import parse_act_request
-from api.pages.base.concurrent_changes import advance_past_automatic_entries
+from api.pages.base.concurrent_edit_detection import advance_past_automatic_entries
 from api.pages.base.context import PageContext
 from api.pages.base.form_handling import ShowPage, handle_submitted_form, store_uploaded_files
 from api.pages.base.form_parsing import Form, FormError, Review
-from api.pages.base.receipts import AnyReceipt
+from api.pages.base.receipt_cookie import AnyReceipt
 from api.pages.base.review_step import require_review_confirmed
 from api.web.middleware.body_limit import Endpoint, accepts_uploads_for_acts
 from api.web.templating import build_case_url
-from suyton.domain.chains import parse_chain
+from suyton.domain.case_references import parse_chain
 from suyton.domain.errors import AlreadyConsulted
 from suyton.domain.nomination.next_stage import get_next_route_stage
 from suyton.domain.nomination.requests import Consult

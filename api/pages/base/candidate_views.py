@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from itertools import groupby
 
 from api.pages.base.context import PageContext
-from api.services.queries.candidates import CandidateProfile, build_candidate_profiles
+from api.services.queries.candidate_profiles import CandidateProfile, build_candidate_profiles
 from suyton.domain.ballot.ballot import Candidate, Choice, Tally, TallyLine
 from suyton.domain.sitting.state import Opinion
 

@@ -7,8 +7,8 @@ from typing import Annotated
 from fastapi import Depends, Request
 
 from api.pages.base.context import PageContext
-from api.pages.base.nomination_filter import parse_past_day
-from api.web.auth.identity import get_request_language, identify_user_by_session
+from api.pages.base.nomination_filter_parsing import parse_past_day
+from api.web.auth.authentication import get_request_language, identify_user_by_session
 from api.web.auth.passkeys import needs_passkey_check
 from api.web.container import READ_METHODS, get_app_container
 from api.web.templating import build_case_url

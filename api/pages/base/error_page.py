@@ -11,7 +11,7 @@ from api.pages.base.back_button import allow_going_back
 from api.pages.base.context import PageContext
 from api.pages.base.dependencies import build_page_context
 from api.schemas.fields import MAX_SEARCH_LENGTH
-from api.web.auth.identity import get_request_language
+from api.web.auth.authentication import get_request_language
 from api.web.container import get_app_container
 from suyton.adapters.persistence.queries.search import SearchResult
 

@@ -12,8 +12,8 @@ from starlette.responses import Response
 from api.pages.base.context import PageContext
 from api.web.files import XLSX_MEDIA_TYPE, stream_file
 from suyton.adapters.spreadsheets.cells import Value
-from suyton.adapters.spreadsheets.writers import list_writing
-from suyton.domain.calendar import HANOI
+from suyton.adapters.spreadsheets.lazy_writers import list_export
+from suyton.domain.working_days import HANOI
 
 SEPARATOR_PARAM = "separator"
 """The query parameter that replaces CSV's default comma by `;`, which Vietnamese Excel expects."""
@@ -46,7 +46,7 @@ def export_rows_as_file(
     heading_key_prefix: str = "column",
 ) -> Response:
     """Send the rows as Excel or CSV; raise ExportsBusy if too many exports are running."""
-    write: Callable[..., None] = list_writing.write_workbook if file_kind == "xlsx" else list_writing.write_csv
+    write: Callable[..., None] = list_export.write_workbook if file_kind == "xlsx" else list_export.write_csv
     if file_kind == "csv" and ctx.query_params.get(SEPARATOR_PARAM) == ";":
         write = partial(write, separator=";")
     headings = [ctx.get_label(heading_key_prefix, column) for column in column_names]

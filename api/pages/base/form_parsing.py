@@ -17,18 +17,18 @@ from starlette.requests import Request
 
 from api.schemas.fields import check_date_in_range, check_datetime_in_range, check_document_reference
 from api.services.text_limits import MAX_TEXT_LENGTH, UNPRINTABLE
-from api.web.auth.identity import get_request_language
+from api.web.auth.authentication import get_request_language
 from api.web.middleware.body_limit import MAX_ANONYMOUS_FIELDS, MAX_FORM_FIELDS, is_upload_route
 from api.web.openapi import KEY_LENGTH
 from suyton.adapters.persistence.accounts.form_drafts import DraftEdit, DraftRevision
 from suyton.domain.audit import hash_user_input
-from suyton.domain.calendar import HANOI
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import DomainError
-from suyton.domain.names import fix_all_caps, has_visible_text, normalize_typed_text
+from suyton.domain.name_matching import fix_all_caps, has_visible_text, normalize_typed_text
 from suyton.domain.nomination.nominee_details import NO_PRINTED_DETAILS
 from suyton.domain.sitting.procedure import SittingAct
 from suyton.domain.text.points_parsing import parse_points
+from suyton.domain.working_days import HANOI
 from suyton.wording import Language
 
 EnumT = TypeVar("EnumT", bound=StrEnum)

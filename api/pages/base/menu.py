@@ -6,7 +6,7 @@ from dataclasses import dataclass, replace
 from datetime import datetime
 
 from suyton.adapters.persistence.accounts.user_data import Bookmark
-from suyton.domain.authority import BLOC_ROLES, CENTRAL_ROLES, OPERATOR_ROLES, Actor, Role
+from suyton.domain.roles_and_permissions import BLOC_ROLES, CENTRAL_ROLES, OPERATOR_ROLES, Actor, Role
 
 MAX_WORK_ENTRIES = 6
 _EVERYBODY = frozenset(Role)

@@ -3,7 +3,7 @@
 from api.pages.base.act_forms import ActForm, FileField, FormOptions, FormOptionsByRequest, build_fillable_act_forms
 from api.pages.base.context import PageContext
 from api.pages.decisions.drafting import SignerChoices, list_provinces_user_may_draft_in, list_ready_and_barred_signers
-from api.pages.decisions.paper_entries import build_paper_entry_options_by_request
+from api.pages.decisions.hand_signed_entry import build_paper_entry_options_by_request
 from api.pages.decisions.recipient_labels import build_recipient_labels
 from api.services.papers.decisions import get_decision_rulebook
 from suyton.domain.decision import requests as of_decision

@@ -5,7 +5,7 @@ from urllib.parse import quote
 
 from api.pages.base.context import PageContext
 from api.pages.decisions.drafting import list_provinces_user_may_draft_in
-from api.pages.decisions.paper_entries import build_scan_preview
+from api.pages.decisions.hand_signed_entry import build_scan_preview
 from api.services.files import open_decision_pdf
 from api.services.papers.decisions import DecisionPaper, render_decision_pdf
 from api.services.papers.previews import build_inline_preview, build_paper_preview

@@ -4,8 +4,8 @@ from dataclasses import dataclass, replace
 from urllib.parse import quote
 
 from api.pages.base.context import PageContext
-from suyton.domain.decision.certificates import seal_holder_id
 from suyton.domain.decision.procedure import DecisionAct, DecisionStage
+from suyton.domain.decision.signing_certificates import seal_holder_id
 from suyton.domain.decision.signing_mode import AllowedSigningMethods
 from suyton.domain.decision.state import Decision
 

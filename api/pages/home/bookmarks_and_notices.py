@@ -7,9 +7,9 @@ from api.pages.base.case_titles import CaseTitles
 from api.pages.base.dependencies import SignedIn
 from api.pages.base.form_handling import form_route
 from api.pages.base.form_parsing import MAX_STORED_URL_CHARS, Form, FormError, to_safe_local_path
-from api.web.routing import SnapshotRoute
+from api.web.route_classes import SnapshotRoute
 from suyton.adapters.persistence.accounts.user_data import MAX_BOOKMARKS
-from suyton.domain.chains import get_ballot_owner_chain
+from suyton.domain.case_references import get_ballot_owner_chain
 
 router = APIRouter(route_class=SnapshotRoute)
 

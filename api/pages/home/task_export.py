@@ -6,8 +6,8 @@ from starlette.responses import Response
 from api.pages.base.context import PageContext
 from api.pages.base.dependencies import SignedIn
 from api.pages.base.exports import FileKind, export_rows_as_file
-from api.pages.home.standing_body import list_queued_tasks
-from api.web.routing import SnapshotRoute
+from api.pages.home.standing_body_home import list_queued_tasks
+from api.web.route_classes import SnapshotRoute
 from suyton.adapters.persistence.queries.task_queue import Todo
 from suyton.adapters.spreadsheets.cells import Value
 from suyton.domain.nomination.state import Deed

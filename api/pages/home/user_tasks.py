@@ -6,9 +6,9 @@ from datetime import date
 
 from api.pages.base.context import PageContext
 from api.pages.rounds.next_steps import RoundLink, find_next_step
-from api.pages.rounds.progress import describe_missing_scores
+from api.pages.rounds.progress_steps import describe_missing_scores
 from suyton.adapters.persistence.queries.task_queue import Todo
-from suyton.domain.authority import BLOC_ROLES, Role, build_bloc_year_scope, extract_bloc_id
+from suyton.domain.roles_and_permissions import BLOC_ROLES, Role, build_bloc_year_scope, extract_bloc_id
 from suyton.domain.round.procedure import RoundAct
 from suyton.domain.round.state import BlocRound, build_round_id
 from suyton.domain.rules.policies import YearPlan

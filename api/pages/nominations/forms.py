@@ -11,15 +11,15 @@ from api.pages.base.act_forms import (
     list_recent_reasons,
 )
 from api.pages.base.context import PageContext
-from api.pages.nominations.other_record_uses import describe_other_uses
-from api.pages.nominations.view import NominationView
-from suyton.domain.authority import Role
+from api.pages.nominations.record_rename_warnings import describe_other_uses
+from api.pages.nominations.view_model import NominationView
 from suyton.domain.nomination import requests as nomination_requests
-from suyton.domain.nomination.incidents import CHOSEN_HOLD_CAUSES, HoldCause
+from suyton.domain.nomination.outcomes_and_incidents import CHOSEN_HOLD_CAUSES, HoldCause
 from suyton.domain.nomination.procedure import LISTED_STAGES, NominationStage
 from suyton.domain.nomination.state import Nomination, get_complaint_answerer_role
 from suyton.domain.record.record import Answer
 from suyton.domain.request import Request
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.rules.award_rules import SubjectKind
 from suyton.domain.rules.policies import Unproven
 

@@ -11,7 +11,7 @@ from starlette.responses import Response
 from api.pages.base.context import PageContext
 from api.pages.base.dependencies import SignedIn
 from api.pages.base.exports import FileKind, export_rows_as_file, truncate_export
-from api.pages.base.nomination_filter import (
+from api.pages.base.nomination_filter_parsing import (
     STAGES_BY_STATION,
     SortOrder,
     YearlyTableCell,
@@ -19,14 +19,14 @@ from api.pages.base.nomination_filter import (
     parse_sort_order,
     parse_yearly_table_cell_code,
 )
-from api.web.routing import SnapshotRoute
+from api.web.route_classes import SnapshotRoute
 from suyton.adapters.persistence.paging import Page, iterate_pages
 from suyton.adapters.persistence.queries.nomination_filters import NominationFilter
 from suyton.adapters.persistence.queries.nomination_queries import CaseIndexRow, CaseOrder, Facet, sort_urgent_first
 from suyton.adapters.spreadsheets.cells import Value
-from suyton.domain.authority import Role
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.state import Deed
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.rules.award_rules import CommendationKind
 
 PAGE_SIZE = 100

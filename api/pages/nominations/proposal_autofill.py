@@ -5,9 +5,9 @@ from collections.abc import Mapping
 
 from api.pages.base.context import PageContext
 from api.pages.base.form_parsing import Form
-from api.pages.nominations.proposal_input import match_nominee, parse_candidature
+from api.pages.nominations.proposal_validation import match_nominee, parse_candidature
 from api.services.nominee_defaults import map_default_details
-from suyton.domain.names import canonicalize_name, is_same_name
+from suyton.domain.name_matching import canonicalize_name, is_same_name
 from suyton.domain.nomination.candidature import Candidature
 from suyton.domain.record.fact_acts import Subject
 from suyton.domain.record.identity import do_births_agree

@@ -5,14 +5,14 @@ from dataclasses import dataclass
 
 from api.pages.base.context import PageContext
 from api.pages.rounds.ballots import assess_vote_secrecy
-from api.pages.rounds.roles import find_case_rulebook, list_allowed_round_acts
-from suyton.domain.authority import Role
+from api.pages.rounds.user_permissions import find_case_rulebook, list_allowed_round_acts
 from suyton.domain.ballot.ballot import Ballot, BallotPaperSection, Candidate, Tally
 from suyton.domain.ballot.ballot import split_paper_by_award as paper_parts
 from suyton.domain.ballot.published_count import Revealing
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.nomination.status_explanation import explain_vote_rules
 from suyton.domain.nomination.time_limits import ExplanationLine
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.round.ballot import list_candidates_tied_by_score, preview_bloc_ballot
 from suyton.domain.round.procedure import RoundAct, RoundStage
 from suyton.domain.round.state import BlocRound

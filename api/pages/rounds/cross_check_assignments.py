@@ -6,9 +6,9 @@ from starlette.responses import Response
 from api.pages.base.dependencies import SignedIn
 from api.pages.base.form_handling import form_route
 from api.pages.base.form_parsing import Form
-from api.pages.base.receipts import AnyReceipt
-from api.pages.rounds import rounds
-from api.web.routing import SnapshotRoute
+from api.pages.base.receipt_cookie import AnyReceipt
+from api.pages.rounds import round_page
+from api.web.route_classes import SnapshotRoute
 from suyton.domain.round.procedure import RoundAct
 from suyton.domain.round.requests import AssignChecks, suggest_cross_checkers
 from suyton.domain.round.score_table import Check
@@ -19,7 +19,7 @@ router = APIRouter(prefix="/rounds/{round_id}", route_class=SnapshotRoute)
 @router.get("/checks")
 def show_cross_check_assignments(round_id: str, ctx: SignedIn) -> Response:
     round_ = ctx.get_visible_round(round_id)
-    header_context = rounds.build_round_header_context(ctx, round_)
+    header_context = round_page.build_round_header_context(ctx, round_)
     return ctx.render_page(
         "round/cross_check_assignment.html",
         **header_context,

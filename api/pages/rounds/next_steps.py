@@ -5,10 +5,10 @@ from dataclasses import dataclass
 from datetime import datetime
 
 from api.pages.base.context import PageContext
-from api.pages.rounds.roles import has_award_left_to_propose, list_allowed_round_acts, list_own_member_units
+from api.pages.rounds.user_permissions import has_award_left_to_propose, list_allowed_round_acts, list_own_member_units
 from api.web.templating import build_task_url
-from suyton.domain.authority import Role, build_bloc_year_scope
 from suyton.domain.nomination.procedure import NominationAct
+from suyton.domain.roles_and_permissions import Role, build_bloc_year_scope
 from suyton.domain.round.paper_vote import list_replaceable_counts
 from suyton.domain.round.procedure import STAGES_WITH_RESULT, RoundAct, RoundStage
 from suyton.domain.round.requests import EnterPaperCount

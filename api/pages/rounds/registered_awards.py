@@ -6,7 +6,7 @@ from dataclasses import dataclass, replace
 from api.pages.base.act_forms import FormOptions, build_unit_choice
 from api.pages.base.context import PageContext
 from suyton.adapters.persistence.queries.nomination_queries import CaseIndexRow
-from suyton.domain.round.plan import Registration
+from suyton.domain.round.plan_and_targets import Registration
 
 
 @dataclass(frozen=True)

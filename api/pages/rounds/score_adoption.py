@@ -19,13 +19,13 @@ from api.pages.base.context import PageContext
 from api.pages.base.dependencies import SignedIn, SignedInAsOfDay
 from api.pages.base.form_handling import form_route, save_form_draft
 from api.pages.base.form_parsing import Form, FormError, FormErrors, read_posted_form
-from api.pages.base.receipts import AnyReceipt
-from api.pages.rounds import rounds
-from api.pages.rounds.progress import describe_missing_scores, describe_unchecked_scores
-from api.pages.rounds.roles import find_case_rulebook
+from api.pages.base.receipt_cookie import AnyReceipt
+from api.pages.rounds import round_page
+from api.pages.rounds.progress_steps import describe_missing_scores, describe_unchecked_scores
 from api.pages.rounds.score_grid import POINTS_PREFIX, REASON_PREFIX, ScoreCell, ScoreGrid, build_score_grid
 from api.pages.rounds.top_rank_awards import list_top_rank_awards
-from api.web.routing import SnapshotRoute
+from api.pages.rounds.user_permissions import find_case_rulebook
+from api.web.route_classes import SnapshotRoute
 from suyton.adapters.persistence.accounts.form_drafts import FormDraft
 from suyton.domain.audit import hash_canonical_json
 from suyton.domain.round import score_table
@@ -229,7 +229,7 @@ def show_score_grid(round_id: str, ctx: SignedInAsOfDay, wall: str = "") -> Resp
     if wall:
         return _render_projector_view(ctx, round_, grid)
 
-    header_context = rounds.build_round_header_context(ctx, round_)
+    header_context = round_page.build_round_header_context(ctx, round_)
     is_correction = round_.stage is not RoundStage.SCORING
     is_adopter = _may_edit_scores(ctx, round_)
     awaited_count = 0 if is_correction else count_scores_awaited(round_, ctx.now)

@@ -7,7 +7,7 @@ from functools import cached_property
 from itertools import groupby
 
 from api.pages.base.context import PageContext
-from api.pages.rounds.roles import find_case_rulebook
+from api.pages.rounds.user_permissions import find_case_rulebook
 from suyton.domain.round.score_table import (
     MAX_SCORE_DECIMALS,
     Criterion,

@@ -13,18 +13,18 @@ from api.pages.base.dependencies import SignedIn
 from api.pages.base.form_handling import form_route, store_uploaded_files
 from api.pages.base.form_parsing import Form, FormError, FormErrors, RedisplayedForm, parse_criterion_points
 from api.pages.base.grouping import group_by
-from api.pages.base.receipts import AnyReceipt
-from api.pages.rounds.roles import (
+from api.pages.base.receipt_cookie import AnyReceipt
+from api.pages.rounds.score_grid import POINTS_PREFIX, REASON_PREFIX, ScoreCell, build_score_grid
+from api.pages.rounds.user_permissions import (
     list_allowed_round_acts,
     list_own_cross_checker_units,
     list_own_member_units,
     list_possible_checkers,
 )
-from api.pages.rounds.score_grid import POINTS_PREFIX, REASON_PREFIX, ScoreCell, build_score_grid
 from api.services.texts.finding_text import format_cell_errors
 from api.web import files as web_files
 from api.web.middleware.body_limit import MAX_FORM_FIELDS, accepts_uploads
-from api.web.routing import SnapshotRoute
+from api.web.route_classes import SnapshotRoute
 from suyton.adapters.spreadsheets import score_sheet_reading
 from suyton.domain import errors
 from suyton.domain.documents import DocumentReference

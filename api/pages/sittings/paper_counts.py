@@ -12,10 +12,10 @@ from api.pages.base.act_submission import allow_uploads_for, submit_act_form
 from api.pages.base.context import PageContext
 from api.pages.base.dependencies import SignedIn
 from api.pages.base.formatting import Options
-from api.services.list_rules import load_sitting_rulebook
 from api.services.queries.act_warnings import ActWarnings
 from api.services.queries.council_voters import load_council_of_vote
-from api.web.routing import SnapshotRoute
+from api.services.sitting_and_decision_rules import load_sitting_rulebook
+from api.web.route_classes import SnapshotRoute
 from suyton.domain.ballot.ballot import Ballot, Tally
 from suyton.domain.ballot.paper_count import PaperCount, find_pending_count
 from suyton.domain.errors import DomainError, NoCandidates, NotAuthorised, WrongStage

@@ -5,7 +5,7 @@ from starlette.responses import Response
 
 from api.pages.base.dependencies import SignedInAsOfDay
 from api.pages.sittings.convening import list_convenable_provinces
-from api.web.routing import SnapshotRoute
+from api.web.route_classes import SnapshotRoute
 
 router = APIRouter(prefix="/sittings", route_class=SnapshotRoute)
 

@@ -4,18 +4,18 @@ from functools import partial
 
 from fastapi import APIRouter
 
-from api.routes.act_endpoints import add_act_routes, add_case_creation_route
+from api.routes.act_route_generation import add_act_routes, add_case_creation_route
 from api.routes.paging import OptionalPage, paginate_list
 from api.schemas import examples
 from api.schemas.responses import Listed
-from api.web.auth.identity import IdempotencyKey, SignedIn
+from api.web.auth.authentication import IdempotencyKey, SignedIn
 from api.web.container import ActsDep, CaseQueriesDep, DatabaseDep
-from api.web.route_docs import DATABASE_ACT_ERRORS, describe, describe_list
-from api.web.routing import JsonRoute
+from api.web.openapi_responses import DATABASE_ACT_ERRORS, describe, describe_list
+from api.web.route_classes import JsonRoute
 from suyton.domain import errors
 from suyton.domain.audit import Receipt
-from suyton.domain.authority import Assignment
 from suyton.domain.decision.signing_assignments import Assign, RevokeAssignment
+from suyton.domain.roles_and_permissions import Assignment
 
 assignments_router = APIRouter(prefix="/assignments", tags=["assignments"], route_class=JsonRoute)
 

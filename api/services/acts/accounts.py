@@ -4,15 +4,15 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from datetime import UTC, datetime
 
-from api.services.acts.caller_context import find_administered_province, get_actor_key_and_time
-from api.services.acts.printable_text import check_names_printable
+from api.services.acts.caller_key_and_province import find_administered_province, get_actor_key_and_time
+from api.services.acts.printable_text_checks import check_names_printable
 from api.services.visibility import check_administers_account
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.accounts.requests import AdmitPerson, OnPerson, RenamePerson
 from suyton.domain.accounts.state import Person
 from suyton.domain.audit import Receipt
-from suyton.domain.authority import SYSTEM_ACTOR, Actor
+from suyton.domain.roles_and_permissions import SYSTEM_ACTOR, Actor
 from suyton.ports import Rulebooks
 
 

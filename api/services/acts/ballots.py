@@ -4,13 +4,13 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from functools import partial
 
-from api.services.acts.caller_context import get_actor_key_and_time
-from api.services.temporal.lost_acts import LossDetector
-from api.services.temporal.waiting import wait_for_effects
+from api.services.acts.caller_key_and_province import get_actor_key_and_time
+from api.services.temporal.lost_act_detection import LossDetector
+from api.services.temporal.waiting_for_effects import wait_for_effects
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool
-from suyton.domain.authority import Actor
 from suyton.domain.ballot.ballot import BallotReceipt, Choice, Choices
+from suyton.domain.roles_and_permissions import Actor
 
 
 @dataclass

@@ -9,11 +9,11 @@ from dataclasses import replace
 from datetime import UTC, datetime
 from functools import partial
 
-from api.services.acts.list_case_builder import ListCaseBuilder
 from api.services.acts.nomination_builder import NominationBuilder
 from api.services.acts.proposal_defaults import fill_proposal_defaults
-from api.services.derived_ids import derive_fact_id, derive_id_from_key, derive_part_act_id
+from api.services.acts.round_sitting_decision_builder import ListCaseBuilder
 from api.services.files import FileAccess
+from api.services.idempotent_ids import derive_fact_id, derive_id_from_key, derive_part_act_id
 from api.services.proposal_parsing import (
     add_declared_initiatives,
     check_declared_facts,
@@ -25,7 +25,6 @@ from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain import errors
 from suyton.domain.audit import Receipt, hash_user_input
-from suyton.domain.authority import Actor
 from suyton.domain.case_creation import (
     Cancellation,
     Convening,
@@ -42,6 +41,7 @@ from suyton.domain.nomination.dossier import check_dossier_complete
 from suyton.domain.nomination.requests import Propose
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.record.record import Fact
+from suyton.domain.roles_and_permissions import Actor
 from suyton.domain.round.state import build_round_id
 from suyton.domain.rules.award_rules import CommendationKind
 from suyton.papers.issuing_office import IssuingOffice

@@ -3,16 +3,16 @@
 from dataclasses import dataclass
 from datetime import UTC, datetime
 
-from api.services.acts.caller_context import find_managed_province, get_actor_key_and_time
+from api.services.acts.caller_key_and_province import find_managed_province, get_actor_key_and_time
 from api.services.files import FileAccess
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Receipt
-from suyton.domain.authority import Actor
-from suyton.domain.calendar import to_local_date
 from suyton.domain.movement.requests import LaunchMovement, OnMovement, SetMovementAllowance
 from suyton.domain.movement.state import Movement
+from suyton.domain.roles_and_permissions import Actor
 from suyton.domain.rules.award_rules import CommendationKind
+from suyton.domain.working_days import to_local_date
 from suyton.ports import Rulebooks
 
 

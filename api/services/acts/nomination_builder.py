@@ -5,14 +5,13 @@ from dataclasses import replace
 from datetime import UTC, date, datetime
 from functools import partial
 
-from api.services.acts.printable_text import check_printable
+from api.services.acts.printable_text_checks import check_printable
 from api.services.nominee_matching import may_be_on_record_at
 from api.services.proposal_parsing import (
     check_movement_and_year,
 )
 from suyton.adapters.persistence.database import Database
 from suyton.domain import errors
-from suyton.domain.calendar import to_local_date
 from suyton.domain.citation_text import normalize_merit
 from suyton.domain.nomination.candidature import Candidature, check_candidature_dates, validate_candidature_get_route
 from suyton.domain.nomination.home_unit import check_may_propose_for_home_unit, find_unit_named_in_post
@@ -20,12 +19,13 @@ from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.requests import Propose, build_already_proposed_error
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.record.identity import check_personal_details
-from suyton.domain.round.parent_units import check_parent_may_propose
+from suyton.domain.round.parent_unit_limits import check_parent_may_propose
 from suyton.domain.round.state import BlocRound, check_may_propose
 from suyton.domain.rules.award_rules import Measure
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
 from suyton.domain.units.kinds import check_award_open_to_unit
 from suyton.domain.units.organisation import Province, UnitHistories
+from suyton.domain.working_days import to_local_date
 from suyton.ports import Rulebooks
 from workflows.messages import NominationCase
 

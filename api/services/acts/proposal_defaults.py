@@ -4,15 +4,13 @@ from collections.abc import Collection
 from dataclasses import replace
 from datetime import UTC, datetime
 
+from api.services.default_years import get_year_under_review
 from api.services.nominee_matching import NomineeFinder, SubmittedNominee
 from api.services.proposal_parsing import match_achievement
-from api.services.queries.open_awards import can_unit_still_propose
-from api.services.years import get_year_under_review
+from api.services.queries.proposable_awards import can_unit_still_propose
 from suyton.adapters.persistence.database import Database
-from suyton.domain.authority import Actor, Role
-from suyton.domain.calendar import to_local_date
 from suyton.domain.errors import BlocNotAcceptingNominations, ListFact, NotAuthorised, PossibleNamesake, UnitNeeded
-from suyton.domain.names import is_same_name
+from suyton.domain.name_matching import is_same_name
 from suyton.domain.nomination.candidature import (
     Candidature,
     fill_in_only_allowed_kinds,
@@ -22,7 +20,9 @@ from suyton.domain.nomination.candidature import (
 )
 from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.record.identity import describe_record
+from suyton.domain.roles_and_permissions import Actor, Role
 from suyton.domain.round.state import build_round_id
+from suyton.domain.working_days import to_local_date
 from suyton.ports import Rulebooks
 
 

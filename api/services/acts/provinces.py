@@ -7,11 +7,11 @@ from pathlib import Path
 from shutil import copyfileobj
 from tempfile import NamedTemporaryFile
 
-from api.services.acts.caller_context import get_actor_key_and_time
-from api.services.acts.printable_text import check_printable
+from api.services.acts.caller_key_and_province import get_actor_key_and_time
+from api.services.acts.printable_text_checks import check_printable
 from api.services.papers.dependencies import PaperSources
 from api.services.papers.samples import check_word_template, render_letterhead_samples
-from api.services.queries.retention import list_awaiting_handover
+from api.services.queries.archive_retention import list_awaiting_handover
 from api.services.temporal.act_sender import ActSender, SentAct
 from api.services.visibility import check_administers_account
 from suyton.adapters.award_labels import refresh_award_labels
@@ -19,14 +19,12 @@ from suyton.adapters.documents.signing.appearance import AppearanceRenderer
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Receipt
-from suyton.domain.authority import Actor
-from suyton.domain.calendar import to_local_date
-from suyton.domain.decision.certificates import seal_holder_id
+from suyton.domain.decision.signing_certificates import seal_holder_id
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import OwnPasskeyMissing, StaleRevision, Unknown
-from suyton.domain.rules.edition import Edition, find_edition_in_force
+from suyton.domain.roles_and_permissions import Actor
+from suyton.domain.rules.pack_display import Edition, find_edition_in_force
 from suyton.domain.rules.province_rules import BLOC_SCALE_PREFIX
-from suyton.domain.units.own_rule_requests import OnOwnRules, SetAllowance, SetRule
 from suyton.domain.units.province_procedure import ProvinceStage
 from suyton.domain.units.province_requests.administration import DemandKeys, FoundProvince, HandOver
 from suyton.domain.units.province_requests.documents import ContinueNumbers, EnterOffice, UseTemplate
@@ -39,7 +37,9 @@ from suyton.domain.units.province_requests.signing import (
     FetchRevocations,
     UsePicture,
 )
+from suyton.domain.units.province_rule_requests import OnOwnRules, SetAllowance, SetRule
 from suyton.domain.units.province_settings import OnProvinceSettings, ProvinceSettings
+from suyton.domain.working_days import to_local_date
 from suyton.ports import Rulebooks
 
 

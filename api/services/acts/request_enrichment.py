@@ -4,24 +4,22 @@ from dataclasses import dataclass, replace
 from datetime import UTC, datetime
 from typing import Any
 
-from api.services.acts.current_members import ACTS_THAT_READ_MEMBERS, CurrentMembers
-from api.services.acts.list_case_builder import ListCaseBuilder
-from api.services.acts.paper_entries import attach_scan_and_print_version, dry_run_paper_issue_or_correction
-from api.services.acts.round_facts import add_round_facts
+from api.services.acts.hand_signed_entry import attach_scan_and_print_version, dry_run_paper_issue_or_correction
+from api.services.acts.member_list_refresh import ACTS_THAT_READ_MEMBERS, CurrentMembers
+from api.services.acts.round_request_enrichment import add_round_facts
+from api.services.acts.round_sitting_decision_builder import ListCaseBuilder
 from api.services.acts.signing import SigningActs
-from api.services.acts.sitting_facts import SittingVote, add_sitting_facts
+from api.services.acts.sitting_request_enrichment import SittingVote, add_sitting_facts
 from api.services.files import FileAccess
-from api.services.list_rules import list_case_rules
 from api.services.papers.dependencies import PaperSources
-from api.services.queries.retention import get_retention_end_date
+from api.services.queries.archive_retention import get_retention_end_date
+from api.services.sitting_and_decision_rules import list_case_rules
 from api.services.temporal.act_sender import ActSender, SentAct
 from api.services.visibility import load_colleague_as_actor
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.accounts.procedure import PersonStage
 from suyton.domain.audit import Receipt
-from suyton.domain.authority import Role
-from suyton.domain.calendar import to_local_date
 from suyton.domain.decision.requests import (
     CorrectEntry,
     HandInSigned,
@@ -35,10 +33,10 @@ from suyton.domain.decision.requests import (
 from suyton.domain.decision.signers import check_signer_has_authority, get_current_signer, get_signer_on_date
 from suyton.domain.decision.state import Decision
 from suyton.domain.errors import AgencyHasNoAccount, DomainError, StandInNotAppointed
-from suyton.domain.names import is_same_name
+from suyton.domain.name_matching import is_same_name
 from suyton.domain.nomination import receipt_date as day_of_receipt
 from suyton.domain.nomination.history.dossier_versions import sort_dossier_versions
-from suyton.domain.nomination.opinions import ANSWER_TAGS, ScanUse
+from suyton.domain.nomination.opinions_and_objections import ANSWER_TAGS, ScanUse
 from suyton.domain.nomination.requests import (
     AnswerComplaint,
     AnswerConsultation,
@@ -53,13 +51,15 @@ from suyton.domain.nomination.requests import (
 )
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.request import Request
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.round.requests import Register
 from suyton.domain.round.state import BlocRound
-from suyton.domain.rules import list_rules
+from suyton.domain.rules import sitting_and_decision_rules
 from suyton.domain.rules.award_rules import BaseWage
 from suyton.domain.sitting.requests import AddItems, ConfirmPaperCount, EnterPaperCount, RecordPresence, RecordStandIn
 from suyton.domain.sitting.state import Sitting
 from suyton.domain.units.kinds import check_award_open_to_unit
+from suyton.domain.working_days import to_local_date
 from suyton.ports import Rulebooks
 
 
@@ -268,10 +268,10 @@ class RequestEnricher:
         request.require_permission(sitting, datetime.now(UTC))  # before revealing anything
         nominations = self.list_case_builder.get_nominations_in_order(request.nomination_ids, sitting.province_id)
         case_rules = list_case_rules(self.rulebooks, nominations)
-        list_rules.check_can_share_sitting(case_rules)
+        sitting_and_decision_rules.check_can_share_sitting(case_rules)
         return replace(
             request,
-            rulebook=list_rules.build_sitting_rulebook(case_rules).only(
+            rulebook=sitting_and_decision_rules.build_sitting_rulebook(case_rules).only(
                 nomination.award_id for nomination in nominations
             ),
         )

@@ -13,20 +13,20 @@ from operator import attrgetter
 
 from api.services.rate_limits import RateLimit
 from api.services.temporal.act_sender import ActSender, SentAct
-from suyton.adapters.persistence.decisions.read_drafts import ReadDrafts
+from suyton.adapters.persistence.decisions.drafts_read_by_signers import ReadDrafts
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain import errors
 from suyton.domain.audit import Receipt
-from suyton.domain.authority import Actor
-from suyton.domain.decision.certificates import BoundCertificate, seal_holder_id
+from suyton.domain.decision.changes_since_reading import OpenedPaper, check_unchanged_since
 from suyton.domain.decision.procedure import STAGES_BEFORE_ISSUE, DecisionStage
 from suyton.domain.decision.requests import Issue, IssueOnPaper, Number, Prepare, Sign
 from suyton.domain.decision.signers import check_actor_is_signer
+from suyton.domain.decision.signing_certificates import BoundCertificate, seal_holder_id
 from suyton.domain.decision.signing_mode import AllowedSigningMethods
-from suyton.domain.decision.stale_reads import OpenedPaper, check_unchanged_since
 from suyton.domain.decision.state import Decision, check_cleared
 from suyton.domain.documents import DocumentReference
 from suyton.domain.request import Request
+from suyton.domain.roles_and_permissions import Actor
 from suyton.domain.rules.award_rules import BaseWage
 from suyton.ports import Certificates, Paperwork, SignatureSpec
 from suyton.ports.documents import SEAL, SIGNATURE

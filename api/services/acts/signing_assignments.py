@@ -4,17 +4,17 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 from datetime import datetime
 
-from api.services.acts.caller_context import get_actor_key_and_time
-from api.services.derived_ids import derive_id_from_key
+from api.services.acts.caller_key_and_province import get_actor_key_and_time
 from api.services.files import FileAccess
+from api.services.idempotent_ids import derive_id_from_key
 from api.services.visibility import get_staff_province_id, load_colleague_as_actor
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Receipt
-from suyton.domain.authority import Actor, Assignment, PaperAssignment, Role
-from suyton.domain.calendar import start_of_day
 from suyton.domain.decision.signing_assignments import Assign, RevokeAssignment
 from suyton.domain.errors import IdempotencyKeyReused, Unknown
+from suyton.domain.roles_and_permissions import Actor, Assignment, PaperAssignment, Role
+from suyton.domain.working_days import start_of_day
 
 
 @dataclass

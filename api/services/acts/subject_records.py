@@ -1,7 +1,7 @@
 """Acts on the records of nominees."""
 
-from api.services.acts.caller_context import get_actor_key_and_time
-from api.services.derived_ids import derive_fact_id
+from api.services.acts.caller_key_and_province import get_actor_key_and_time
+from api.services.idempotent_ids import derive_fact_id
 from suyton.adapters.persistence.records.subject_records import SqlSubjectRecords
 from suyton.domain.audit import Receipt
 from suyton.domain.record import requests

@@ -4,12 +4,12 @@ from collections.abc import Callable
 from dataclasses import dataclass, replace
 from datetime import UTC, datetime
 
-from api.services.acts.printable_text import check_printable
+from api.services.acts.printable_text_checks import check_printable
 from api.services.acts.request_enrichment import RequestEnricher
 from api.services.files import FileAccess
-from api.services.parent_roles import limit_request_to_case
+from api.services.parent_unit_role_limits import limit_request_to_case
 from api.services.temporal.act_sender import ActSender, SentAct
-from api.services.temporal.workflow_starts import build_workflow_input
+from api.services.temporal.workflow_start_options import build_workflow_input
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Receipt

@@ -16,7 +16,6 @@ from api.services.background.periodic_task import RunningTasks
 from api.services.visibility import redact_refusal
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool
-from suyton.domain.authority import Actor
 from suyton.domain.decision.procedure import PROCEDURE as DECISIONS
 from suyton.domain.decision.signing_batches import (
     BatchAct,
@@ -28,6 +27,7 @@ from suyton.domain.decision.signing_batches import (
     request_batch_stop,
 )
 from suyton.domain.errors import DomainError
+from suyton.domain.roles_and_permissions import Actor
 from workflows.base.ids import build_update_id
 
 log = logging.getLogger("suyton.batches")

@@ -10,7 +10,7 @@ from temporalio.client import Client
 
 from api.services.background.periodic_task import PeriodicTask
 from api.services.temporal.errors import send_signal
-from api.services.temporal.repairs import RestartWorkflow
+from api.services.temporal.workflow_repair import RestartWorkflow
 from suyton.adapters.persistence.cases.turnout_outbox import TurnoutOutbox, TurnoutUpdate
 from suyton.adapters.threads import run_in_threadpool
 from workflows.bloc_round import BlocRoundWorkflow

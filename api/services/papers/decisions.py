@@ -6,14 +6,13 @@ from dataclasses import replace
 from datetime import UTC, datetime
 from enum import StrEnum
 
-from api.services.list_rules import load_decision_rulebook, load_decision_rulebooks
 from api.services.papers.dependencies import FILE_NAMES, PDF, PaperSources, Reader, RenderedFile, check_paper_available
-from api.services.queries.explanations import find_rulebook
+from api.services.queries.status_explanation import find_rulebook
+from api.services.sitting_and_decision_rules import load_decision_rulebook, load_decision_rulebooks
 from api.services.visibility import get_visible_decision, get_visible_nomination, may_read_unit_data
-from suyton.adapters.documents.rendering import Content
+from suyton.adapters.documents.typst_rendering import Content
 from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.adapters.persistence.queries.visibility import Visibility
-from suyton.domain.calendar import to_local_date
 from suyton.domain.decision.corrections import apply_later_decisions
 from suyton.domain.decision.grant_references import sync_change_with_grant
 from suyton.domain.decision.issuing import (
@@ -35,11 +34,12 @@ from suyton.domain.nomination.procedure import NOT_AWARDED_STAGES, NominationSta
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.sitting.minutes import LineMinutes, build_round_minutes, build_sitting_minutes
+from suyton.domain.working_days import to_local_date
 from suyton.papers.certificate import build_certificate_pages
 from suyton.papers.decision import DOCUMENT_KINDS, build_decision_content
-from suyton.papers.flag_order import build_flag_order_sheet
-from suyton.papers.money_table import build_prize_money_table
-from suyton.papers.notices import build_award_notice, build_non_award_notice
+from suyton.papers.flag_order_sheet import build_flag_order_sheet
+from suyton.papers.outcome_notices import build_award_notice, build_non_award_notice
+from suyton.papers.prize_money_table import build_prize_money_table
 
 
 def render_decision_docx(sources: PaperSources, decision_id: str, visibility: Visibility) -> RenderedFile:

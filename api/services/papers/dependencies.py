@@ -8,22 +8,22 @@ from operator import attrgetter
 
 from suyton.adapters.documents.drafts.docx_drafts import WordDraftRenderer
 from suyton.adapters.documents.letterheads import IssuingOffices
-from suyton.adapters.documents.rendering import Content, TypstRenderer
+from suyton.adapters.documents.typst_rendering import Content, TypstRenderer
 from suyton.adapters.persistence.accounts.directory import Accounts
 from suyton.adapters.persistence.accounts.user_data import UserDataStore
 from suyton.adapters.persistence.case_queries import CaseQueries
-from suyton.adapters.persistence.decisions.paper_entries import PaperEntries
+from suyton.adapters.persistence.decisions.hand_signed_entry import PaperEntries
 from suyton.adapters.persistence.queries.visibility import Visibility
-from suyton.domain.authority import Actor
-from suyton.domain.calendar import to_local_date
 from suyton.domain.decision.issuing import build_verification_url
 from suyton.domain.decision.state import Decision, Recipient
 from suyton.domain.documents import DocumentKind, DocumentReference
 from suyton.domain.errors import DocumentUnavailable
 from suyton.domain.nomination.appraisal import Judgement
 from suyton.domain.nomination.state import Nomination
+from suyton.domain.roles_and_permissions import Actor
 from suyton.domain.round.state import BlocRound
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
+from suyton.domain.working_days import to_local_date
 from suyton.papers.award_names import format_full_award_name
 from suyton.papers.issuing_office import IssuingOffice
 from suyton.ports import DecisionPapers, DocumentStore, Rulebooks, SubjectRecords

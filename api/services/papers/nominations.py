@@ -8,13 +8,13 @@ from api.services.queries.case_summaries import load_case_summaries
 from api.services.queries.draft_citations import map_bloc_names
 from api.services.record_visibility import read_nominee_record
 from api.services.visibility import get_visible_nomination, may_read_unit_data
-from suyton.adapters.documents.rendering import Content
+from suyton.adapters.documents.typst_rendering import Content
 from suyton.adapters.persistence.queries.visibility import Visibility
-from suyton.domain.calendar import to_local_date
 from suyton.domain.documents import DocumentKind
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.units.organisation import Unit
+from suyton.domain.working_days import to_local_date
 from suyton.papers.achievement_report import UnitScore, build_achievement_report
 from suyton.papers.citations import format_expected_citation, format_merit_citation
 from suyton.papers.submission_letter import build_submission_letter, get_proposal_time

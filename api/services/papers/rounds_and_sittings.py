@@ -5,19 +5,19 @@ from enum import StrEnum
 
 from api.services.papers.dependencies import PaperSources, RenderedFile, check_paper_available
 from api.services.queries.council_voters import load_sitting_timeline
-from api.services.queries.explanations import find_rulebook
+from api.services.queries.status_explanation import find_rulebook
 from api.services.visibility import get_visible_round, get_visible_sitting
 from suyton.adapters.persistence.queries.visibility import Visibility
-from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import BallotStage, LineResult
 from suyton.domain.ballot.paper_count import find_paper_count, list_confirmed_counts
-from suyton.domain.calendar import to_local_date
 from suyton.domain.documents import DocumentKind
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.round.procedure import RoundStage
-from suyton.domain.round.quota_places import list_deciding_ballots
+from suyton.domain.round.result_explanations import list_deciding_ballots
 from suyton.domain.round.state import BlocRound, with_member_names
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.state import Sitting
+from suyton.domain.working_days import to_local_date
 from suyton.papers.award_names import format_award_name
 from suyton.papers.bloc_minutes import build_bloc_minutes
 from suyton.papers.citations import format_occasion

@@ -5,13 +5,13 @@ from datetime import date, datetime
 
 from api.services.papers.dependencies import DOCX, FILE_NAMES, PaperSources, RenderedFile, check_paper_available
 from suyton.adapters.documents.letterheads import render_sample_papers
-from suyton.adapters.documents.rendering import Content
-from suyton.domain.calendar import to_local_date
+from suyton.adapters.documents.typst_rendering import Content
 from suyton.domain.documents import DocumentKind, DocumentReference, DraftPaper
 from suyton.domain.units.document_settings import OwnOffice
-from suyton.papers.draft_fields import list_template_fields
-from suyton.papers.draft_samples import KINDS_WITH_SAMPLES, SAMPLE_TIME, build_alignment_test_page, build_sample_content
+from suyton.domain.working_days import to_local_date
 from suyton.papers.issuing_office import IssuingOffice
+from suyton.papers.sample_papers import KINDS_WITH_SAMPLES, SAMPLE_TIME, build_alignment_test_page, build_sample_content
+from suyton.papers.word_template_fields import list_template_fields
 from suyton.wording import Language
 
 

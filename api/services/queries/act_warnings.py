@@ -3,7 +3,6 @@
 from dataclasses import dataclass
 
 from api.services.annulled_votes import mark_annulled_results
-from api.services.list_rules import load_sitting_rulebook
 from api.services.nominee_move_warnings import MoveWarnings
 from api.services.papers.dependencies import PaperSources
 from api.services.proposal_parsing import (
@@ -12,8 +11,9 @@ from api.services.proposal_parsing import (
     requires_choice_of_ground,
     suggest_fix_for_all_caps_name,
 )
-from api.services.queries.briefings import list_warnings_for_drafter
-from api.services.queries.warnings import WarningShown
+from api.services.queries.signer_briefings import list_warnings_for_drafter
+from api.services.queries.warning_model import WarningShown
+from api.services.sitting_and_decision_rules import load_sitting_rulebook
 from api.services.texts.briefing_text import format_unusual_fact
 from suyton.domain.audit import OPEN_DOSSIERS_FACT, Receipt
 from suyton.domain.sitting.same_day_quotas import get_meeting_day, list_shared_quotas

@@ -7,23 +7,23 @@ from datetime import date
 from api.services.nominee_move_warnings import MoveWarnings
 from api.services.papers.dependencies import Reader
 from api.services.queries.allowances import list_case_allowances
+from api.services.queries.archive_retention import list_missing_papers
 from api.services.queries.display_names import DisplayNames
 from api.services.queries.final_check_findings import load_appraisal_findings
-from api.services.queries.retention import list_missing_papers
-from api.services.queries.warnings import WarningShown
+from api.services.queries.warning_model import WarningShown
 from api.services.texts.actor_text import ActorFormatter
-from api.services.texts.return_text import describe_return
+from api.services.texts.dossier_return_text import describe_return
 from suyton.adapters.persistence.database import Database
-from suyton.domain.authority import Role
-from suyton.domain.calendar import to_local_date
 from suyton.domain.nomination.candidature import allows_new_attempt, build_adjacent_attempt_ids
 from suyton.domain.nomination.duplicate_dossiers import PossibleCopy
 from suyton.domain.nomination.history.dossier_versions import sort_dossier_versions
-from suyton.domain.nomination.incidents import AgencyAnswer, Outcome
+from suyton.domain.nomination.outcomes_and_incidents import AgencyAnswer, Outcome
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.nomination.status_explanation import explain_blockers
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.working_days import to_local_date
 from suyton.ports import Rulebooks
 from suyton.wording import Language, Wording
 

@@ -5,13 +5,13 @@ from dataclasses import dataclass, replace
 from datetime import date
 
 from api.services.acts.nomination_builder import choose_nomination_rulebook
-from api.services.queries.open_awards import AwardOpening
+from api.services.queries.proposable_awards import AwardOpening
 from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.domain.errors import AwardOnlyForBlocUnits
 from suyton.domain.nomination.candidature import Candidature, route_begins_in_bloc
 from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.record.award_suggestions import AwardFit, suggest_awards, suits_nominee
 from suyton.domain.record.record import Claim, SubjectRecord
-from suyton.domain.record.suggestions import AwardFit, suggest_awards, suits_nominee
 from suyton.domain.round.state import BlocRound
 from suyton.domain.rules.award_rules import UnitKind
 from suyton.domain.rules.rulebook import AwardRule

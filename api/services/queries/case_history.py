@@ -12,10 +12,10 @@ from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.queries.visibility import Visibility
 from suyton.domain.audit import Cause, SealedEntry
 from suyton.domain.decision.procedure import CLEARED, MERIT_WORDED, NUMBER_RELEASED, RENUMBERED
-from suyton.domain.decision.signatures import SIGNATURE_TAGS, SUPERSEDING_TAGS
+from suyton.domain.decision.recorded_signatures import SIGNATURE_TAGS, SUPERSEDING_TAGS
 from suyton.domain.errors import Unknown
 from suyton.domain.nomination.appraisal import build_eligibility_check_input
-from suyton.domain.nomination.casework import build_casework_chain
+from suyton.domain.nomination.officer_assignment import build_casework_chain
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.nomination.status_explanation import list_facts_needed_for_award
 from suyton.domain.record.declared_facts import SUPPORTING_FACT_KINDS

@@ -8,8 +8,8 @@ from datetime import datetime
 from api.services.annulled_votes import mark_annulled_results
 from api.services.papers.dependencies import Reader
 from api.services.queries.draft_citations import map_worded_citations
-from api.services.queries.explanations import find_ids_with_draft_in_review, find_rulebook
 from api.services.queries.final_check_findings import load_findings
+from api.services.queries.status_explanation import find_ids_with_draft_in_review, find_rulebook
 from api.services.visibility import may_read_decision, may_read_round, may_read_unit_data
 from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.adapters.persistence.database import Database
@@ -18,8 +18,8 @@ from suyton.adapters.persistence.queries.visibility import Visibility
 from suyton.domain.audit import Entry
 from suyton.domain.consistency.nominations import find_decision_date
 from suyton.domain.decision.corrections import correct_recipient
+from suyton.domain.decision.draft_review import DraftReview
 from suyton.domain.decision.procedure import SIGNED_STAGES, DecisionStage
-from suyton.domain.decision.review import DraftReview
 from suyton.domain.decision.state import Decision, DecisionKind, Recipient
 from suyton.domain.errors import Unknown
 from suyton.domain.nomination.procedure import CANCELLED_STAGES, OPEN_STAGES_PAST_APPRAISAL, NominationStage

@@ -4,10 +4,9 @@ from datetime import datetime
 
 from api.services.queries.eligibility import AllowedValue, ConfirmableFact
 from api.services.record_visibility import get_visible_subject_facts
-from api.services.texts.fact_text import describe_fact
+from api.services.texts.record_fact_text import describe_fact
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.queries.visibility import Visibility
-from suyton.domain.authority import Actor, Role
 from suyton.domain.errors import Unknown
 from suyton.domain.nomination.appraisal import Judgement
 from suyton.domain.nomination.history.dossier_versions import sort_dossier_versions
@@ -18,6 +17,7 @@ from suyton.domain.record.declared_facts import is_disputed
 from suyton.domain.record.eligibility import parse_needed_fact_code
 from suyton.domain.record.fact_acts import RecordedFact
 from suyton.domain.record.record import FactKind, RatingLevel
+from suyton.domain.roles_and_permissions import Actor, Role
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.wording import Language, Wording
 

@@ -7,9 +7,9 @@ from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.adapters.persistence.database import Database
 from suyton.domain.ballot.paper_count import find_pending_count
 from suyton.domain.sitting.minutes import MinutesData, build_sitting_minutes
+from suyton.domain.sitting.past_events import SittingTimeline, read_sitting_timeline
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.state import Sitting
-from suyton.domain.sitting.timeline import SittingTimeline, read_sitting_timeline
 from suyton.domain.units.organisation import Council
 
 

@@ -7,11 +7,11 @@ from functools import cached_property
 from suyton.adapters.persistence.accounts.directory import Accounts
 from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.domain.accounts.state import Office, list_assignable_offices
-from suyton.domain.authority import BLOC_ROLES, UNIT_LEVEL_ROLES, Role
-from suyton.domain.calendar import end_of_day
-from suyton.domain.names import is_same_name
+from suyton.domain.name_matching import is_same_name
+from suyton.domain.roles_and_permissions import BLOC_ROLES, UNIT_LEVEL_ROLES, Role
 from suyton.domain.text.sort_keys import vietnamese_sort_key
 from suyton.domain.units.organisation import Bloc, Province, UnitHistories
+from suyton.domain.working_days import end_of_day
 
 
 class DisplayNames:

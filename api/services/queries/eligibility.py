@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from datetime import datetime
 
-from api.services.queries.warnings import WarningShown
+from api.services.queries.warning_model import WarningShown
 from api.services.record_visibility import log_verdict_read, redact_holds_in_subject_record
 from api.services.texts.finding_text import format_finding, format_what_would_change_finding
 from api.services.visibility import may_read_unit_data

@@ -5,9 +5,9 @@ from dataclasses import dataclass, replace
 from datetime import datetime
 
 from api.services.queries.display_names import DisplayNames
-from api.services.queries.explanations import DeadlineSources
-from suyton.domain.authority import ROLE_PROPERTIES, Role
-from suyton.domain.decision.review import DraftReview
+from api.services.queries.status_explanation import DeadlineSources
+from suyton.domain.decision.draft_review import DraftReview
+from suyton.domain.roles_and_permissions import ROLE_PROPERTIES, Role
 from suyton.domain.round.procedure import RoundAct
 from suyton.domain.rules.award_rules import Citation
 from suyton.domain.task import Task

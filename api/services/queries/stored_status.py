@@ -2,10 +2,10 @@
 
 from suyton.adapters.persistence.audit.log import build_receipt
 from suyton.adapters.persistence.case_queries import CaseQueries, StoredCase
+from suyton.domain.case_messages import find_awaited_chain
 from suyton.domain.decision.state import Decision
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.round.procedure import RoundStage
-from suyton.domain.signals import find_awaited_chain
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.state import Sitting
 from workflows.messages import CaseStatus, build_status

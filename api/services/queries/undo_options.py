@@ -2,12 +2,12 @@
 
 from functools import partial
 
-from api.services.queries.open_awards import can_unit_still_propose
+from api.services.queries.proposable_awards import can_unit_still_propose
 from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.adapters.persistence.paging import iterate_all_items
 from suyton.adapters.persistence.queries.nomination_filters import NominationFilter
 from suyton.domain.ballot.ballot import BallotStage
-from suyton.domain.chains import parse_chain
+from suyton.domain.case_references import parse_chain
 from suyton.domain.decision.procedure import SIGNED_STAGES
 from suyton.domain.event import UNDO_ACT_BY_TAG
 from suyton.domain.nomination.procedure import NominationAct, NominationStage, list_audit_tags

@@ -10,11 +10,11 @@ from typing import Any, NoReturn
 
 from temporalio.client import Client, WithStartWorkflowOperation, WorkflowUpdateFailedError
 
-from activities.failures import find_refusal_in_causes
+from activities.error_conversion import find_refusal_in_causes
 from api.services.temporal.errors import NotRunning, translate_temporal_errors
-from api.services.temporal.repairs import Obstacle, WorkflowRepairer
-from api.services.temporal.waiting import wait_for_effects, wait_for_nomination_updates
-from api.services.temporal.workflow_starts import StartOptions, StartOptionsBuilder, find_run_method
+from api.services.temporal.waiting_for_effects import wait_for_effects, wait_for_nomination_updates
+from api.services.temporal.workflow_repair import Obstacle, WorkflowRepairer
+from api.services.temporal.workflow_start_options import StartOptions, StartOptionsBuilder, find_run_method
 from suyton.adapters.monitoring.metrics import ACTS_WAITING
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.temporal.connection import RPC_LIMIT

@@ -3,7 +3,7 @@
 import asyncio
 
 from api.services.background.periodic_task import PeriodicTask
-from api.services.temporal.repairs import WorkflowRepairer
+from api.services.temporal.workflow_repair import WorkflowRepairer
 from suyton.adapters.persistence.cases.messages import Backlog, SqlMessages
 from suyton.adapters.threads import run_in_threadpool
 

@@ -12,7 +12,7 @@ from suyton.adapters.persistence.paging import iterate_all_items
 from suyton.adapters.temporal.connection import RPC_LIMIT
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Entry
-from suyton.domain.authority import SYSTEM_ACTOR
+from suyton.domain.roles_and_permissions import SYSTEM_ACTOR
 from workflows.base.ids import is_workflow_case_chain
 
 

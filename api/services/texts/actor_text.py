@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from api.services.queries.display_names import DisplayNames
 from api.services.texts.finding_text import format_entry_actor
 from suyton.domain.audit import Cause, SealedEntry, SignatureStatus
-from suyton.domain.authority import Role
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.rules.award_rules import Station
 from suyton.wording import Language, Wording
 

@@ -2,10 +2,10 @@
 
 from functools import partial
 
+from api.services.texts.case_summary_text import format_unclear_conditions
 from api.services.texts.finding_text import format_finding
-from api.services.texts.summary_text import format_unclear_conditions
-from suyton.domain.consistency.remedies import REMEDY_CODES
-from suyton.domain.decision.briefing import IrregularityKind, UnusualFact
+from suyton.domain.consistency.repair_instructions import REMEDY_CODES
+from suyton.domain.decision.signer_briefing import IrregularityKind, UnusualFact
 from suyton.domain.text.points_parsing import format_stored_scores
 from suyton.wording import Language, Wording
 from suyton.wording.locale_formats import format_local_number

@@ -7,7 +7,7 @@ from uuid import uuid4
 from starlette.requests import Request
 from starlette.types import ASGIApp, Message, Receive, Scope, Send
 
-from api.web.routing import API_PREFIX
+from api.web.route_classes import API_PREFIX
 from suyton.adapters.monitoring.logs import request_id
 from suyton.adapters.monitoring.metrics import REFUSALS, REQUESTS
 

@@ -1,10 +1,10 @@
 """Builds the document store and the upload service from the settings."""
 
-from suyton.adapters.documents.store import FolderStore
+from suyton.adapters.documents.folder_store import FolderStore
 from suyton.adapters.documents.uploads.intake import Uploads
 from suyton.adapters.documents.uploads.virus_scan import ClamdScanner
 from suyton.domain.documents import UploadRule
-from suyton.domain.text.urls import remove_credentials
+from suyton.domain.text.url_redaction import remove_credentials
 from suyton.ports import DocumentStore
 from suyton.settings import Settings, SettingsFault, StoreSettings
 

@@ -11,15 +11,15 @@ from datetime import datetime
 from functools import cache
 from pathlib import Path
 
-from suyton.adapters.documents.rendering import TypstRenderer
+from suyton.adapters.documents.typst_rendering import TypstRenderer
 from suyton.adapters.toml_reader import DataFileFault, Section
-from suyton.domain.calendar import to_local_date
 from suyton.domain.documents import DocumentKind
 from suyton.domain.errors import TemplateFailed
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.units.document_settings import OwnPapers
 from suyton.domain.units.organisation import Province
-from suyton.papers.draft_samples import KINDS_WITH_SAMPLES, build_sample_content
+from suyton.domain.working_days import to_local_date
+from suyton.papers.formatting import LabelLookup
 from suyton.papers.issuing_office import (
     CertificateStock,
     IssuingBody,
@@ -28,7 +28,7 @@ from suyton.papers.issuing_office import (
     TextPosition,
     build_default_issuing_office,
 )
-from suyton.papers.phrases import LabelLookup
+from suyton.papers.sample_papers import KINDS_WITH_SAMPLES, build_sample_content
 
 BUILT_IN_OFFICES_DIR = Path(__file__).parents[2] / "papers" / "offices"
 DEFAULT_PROVINCE_ID = "bac-kan"

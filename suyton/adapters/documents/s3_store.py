@@ -12,7 +12,7 @@ from botocore.config import Config
 from botocore.exceptions import BotoCoreError, ClientError
 from s3transfer.exceptions import RetriesExceededError
 
-from suyton.adapters.documents.store import copy_and_hash, hash_stream, is_sha256
+from suyton.adapters.documents.folder_store import copy_and_hash, hash_stream, is_sha256
 from suyton.domain.documents import DocumentReference, sanitize_file_name
 from suyton.domain.errors import DocumentDamaged, DocumentMissing, StoreUnavailable
 

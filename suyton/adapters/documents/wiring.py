@@ -1,10 +1,10 @@
 """Builds the adapters that render, sign and store papers."""
 
-from suyton.adapters.documents.decision_papers import DecisionRenderer
+from suyton.adapters.documents.decision_pdf_rendering import DecisionRenderer
 from suyton.adapters.documents.letterheads import IssuingOffices, ProvinceSettingsLookup, find_no_province_settings
 from suyton.adapters.documents.mirrored_files import ListServiceFiles, MirroredFiles
-from suyton.adapters.documents.rendering import TypstRenderer
 from suyton.adapters.documents.signing.from_settings import build_signing_adapters
+from suyton.adapters.documents.typst_rendering import TypstRenderer
 from suyton.ports import DocumentStore, Paperwork
 from suyton.ports.documents import RevocationStore
 from suyton.settings import Settings

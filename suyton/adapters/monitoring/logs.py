@@ -14,7 +14,7 @@ from datetime import UTC, datetime
 from pathlib import Path
 from typing import Literal
 
-from suyton.domain.text.urls import remove_credentials
+from suyton.domain.text.url_redaction import remove_credentials
 from suyton.process import OWN_PACKAGES, PROJECT_ROOT
 
 request_id: ContextVar[str] = ContextVar("request_id", default="")

@@ -7,13 +7,13 @@ from functools import lru_cache
 from time import monotonic
 
 from suyton.adapters.rules.rule_packs import RulePacks
-from suyton.domain.calendar import to_local_date
 from suyton.domain.errors import OwnRulesNotKept, RulesMissing
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.round.state import BlocRound
-from suyton.domain.rules.edition import Edition, extract_own_suffix, extract_pack_name, get_edition
+from suyton.domain.rules.pack_display import Edition, extract_own_suffix, extract_pack_name, get_edition
 from suyton.domain.rules.province_rules import OwnRules
 from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.working_days import to_local_date
 from suyton.ports import RulebookArchive
 from suyton.process import CannotStart
 

@@ -9,14 +9,14 @@ from collections.abc import Collection, Iterator
 from dataclasses import dataclass, replace
 from operator import attrgetter
 
-from suyton.adapters.rules.pack import Pack
+from suyton.adapters.rules.pack_parsing import Pack
 from suyton.adapters.rules.rulebook_builder import find_award_provision
 from suyton.adapters.rules.table_parsing import LAST_YEAR_UNTIL
 from suyton.domain.errors import RuleConflict
 from suyton.domain.record.record import DISCIPLINE_LEVELS, INITIATIVE_SCOPES, RatingLevel
 from suyton.domain.rules.allowance import Allowance, AllowanceScope, IfExceeded, Milestone
 from suyton.domain.rules.award_rules import CommendationKind, Condition, CutOff, Measure, Station, SubjectKind
-from suyton.domain.rules.edition import Origin, extract_award_id
+from suyton.domain.rules.pack_display import Origin, extract_award_id
 from suyton.domain.rules.province_rules import BLOC_SCALE_PREFIX
 from suyton.domain.rules.rulebook import AwardRule, BallotRule, CandidateRule, Rulebook
 

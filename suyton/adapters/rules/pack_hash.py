@@ -3,12 +3,12 @@
 import json
 from dataclasses import MISSING, Field, fields, is_dataclass
 
-from suyton.adapters.rules.pack import Pack
+from suyton.adapters.rules.pack_parsing import Pack
 from suyton.adapters.rules.provision import Provision
 from suyton.adapters.rules.table_parsing import LAST_YEAR_UNTIL, UNCONFIRMED_CUT_OFF
 from suyton.domain.hashing import hash_text
 from suyton.domain.rules.award_rules import BaseWage
-from suyton.domain.rules.edition import Origin
+from suyton.domain.rules.pack_display import Origin
 
 ALWAYS_HASHED_FIELDS = {
     "AwardName": {"id", "name_vi", "name_en", "citation", "phrase", "category"},

@@ -5,20 +5,20 @@ from collections.abc import Collection, Iterable, Mapping
 from dataclasses import asdict, replace
 from typing import Any
 
-from suyton.adapters.rules.descriptions import describe_provision
-from suyton.adapters.rules.pack import Pack, parse_awards_and_provisions
+from suyton.adapters.rules.pack_parsing import Pack, parse_awards_and_provisions
 from suyton.adapters.rules.province_rules import (
     WAGE_MULTIPLE_PATTERN,
     convert_error_to_refusal,
     list_required_paper_kinds,
 )
 from suyton.adapters.rules.provision import Provision
+from suyton.adapters.rules.provision_descriptions import describe_provision
 from suyton.adapters.rules.validation import check_pack_complete
 from suyton.adapters.rules.value_parsing import MAX_NAME_LENGTH
 from suyton.adapters.toml_reader import DataFileFault, Section
 from suyton.domain.audit import hash_canonical_json
 from suyton.domain.errors import DomainError, NameTaken, OwnAwardInvalid
-from suyton.domain.names import is_same_name
+from suyton.domain.name_matching import is_same_name
 from suyton.domain.rules.award_rules import (
     Citation,
     CommendationKind,
@@ -29,7 +29,7 @@ from suyton.domain.rules.award_rules import (
     Station,
     SubjectKind,
 )
-from suyton.domain.rules.edition import Origin
+from suyton.domain.rules.pack_display import Origin
 from suyton.domain.rules.province_rules import AwardAdviser, OwnAward, derive_own_code
 
 OWN_AWARD_CONDITIONS = (Measure.FOREIGNER, Measure.NEVER_HELD, Measure.NOT_POSTHUMOUS, Measure.NEVER_DISCIPLINED)

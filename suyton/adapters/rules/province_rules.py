@@ -11,11 +11,11 @@ from itertools import chain
 from typing import Any, cast
 
 from suyton.adapters.rules import table_parsing, value_parsing
-from suyton.adapters.rules.allowances import build_allowance_table, check_allowance_references
-from suyton.adapters.rules.descriptions import ORDER_CLASSES, describe_provision
-from suyton.adapters.rules.pack import Overlay, Pack, parse_awards_and_provisions
+from suyton.adapters.rules.allowance_parsing import build_allowance_table, check_allowance_references
 from suyton.adapters.rules.pack_hash import affects_case_judgement
+from suyton.adapters.rules.pack_parsing import Overlay, Pack, parse_awards_and_provisions
 from suyton.adapters.rules.provision import Provision
+from suyton.adapters.rules.provision_descriptions import ORDER_CLASSES, describe_provision
 from suyton.adapters.rules.rulebook_builder import find_award_provision
 from suyton.adapters.rules.validation import (
     NAMED_BY_PROVINCE,
@@ -29,7 +29,7 @@ from suyton.adapters.rules.validation import (
 from suyton.adapters.toml_reader import DataFileFault, Section
 from suyton.domain import errors
 from suyton.domain.audit import hash_canonical_json
-from suyton.domain.authority import Role
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.rules.allowance import Allowance
 from suyton.domain.rules.award_rules import (
     LAST_STATION_BY_AUTHORITY,
@@ -47,7 +47,7 @@ from suyton.domain.rules.award_rules import (
     UnitKind,
     find_route_error,
 )
-from suyton.domain.rules.edition import Origin, Stated, extract_award_id
+from suyton.domain.rules.pack_display import Origin, Stated, extract_award_id
 from suyton.domain.rules.policies import POLICIES, PolicyType
 from suyton.domain.rules.province_rules import ALLOWANCE_RULE, BASE_WAGE_RULE, BLOC_SCALE_PREFIX, OwnRule
 from suyton.domain.rules.rulebook import CandidateRule

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from suyton.adapters.rules.legal_texts import read_cited_text
 from suyton.adapters.toml_reader import Section
 from suyton.domain.rules.award_rules import Citation, Limit
-from suyton.domain.rules.edition import Origin
+from suyton.domain.rules.pack_display import Origin
 
 
 @dataclass(frozen=True)

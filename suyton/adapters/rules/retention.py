@@ -8,10 +8,10 @@ from pathlib import Path
 
 from suyton.adapters.rules.provision import read_citation
 from suyton.adapters.toml_reader import Section
-from suyton.domain.calendar import HANOI
 from suyton.domain.nomination.procedure import ONCE_GRANTED_STAGES
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.rules.award_rules import LAST_STATION_BY_AUTHORITY, Citation
+from suyton.domain.working_days import HANOI
 
 
 @dataclass(frozen=True)

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from dataclasses import fields, replace
 from typing import Any, TypeVar, cast
 
-from suyton.adapters.rules.pack import AwardName, Pack
+from suyton.adapters.rules.pack_parsing import AwardName, Pack
 from suyton.adapters.rules.provision import Provision
 from suyton.adapters.rules.table_parsing import (
     BALLOT_KEYS,
@@ -16,7 +16,7 @@ from suyton.adapters.rules.table_parsing import (
 )
 from suyton.adapters.rules.value_parsing import split_opinion_bodies
 from suyton.adapters.rules.working_calendar import WorkingCalendar
-from suyton.domain.authority import Role
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.rules.allowance import Allowance
 from suyton.domain.rules.award_rules import (
     BaseWage,

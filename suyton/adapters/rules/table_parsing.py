@@ -3,7 +3,7 @@
 from collections.abc import Callable
 
 from suyton.adapters.rules import value_parsing
-from suyton.adapters.rules.allowances import parse_allowance
+from suyton.adapters.rules.allowance_parsing import parse_allowance
 from suyton.adapters.rules.provision import Provision, read_provision
 from suyton.adapters.toml_reader import Section
 from suyton.domain.rules.policies import (

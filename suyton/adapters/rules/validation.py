@@ -4,13 +4,13 @@ from itertools import pairwise
 from math import inf
 from typing import cast
 
-from suyton.adapters.rules.merging import resolve_former_names
-from suyton.adapters.rules.pack import AwardName, Overlay, Pack
+from suyton.adapters.rules.pack_merging import resolve_former_names
+from suyton.adapters.rules.pack_parsing import AwardName, Overlay, Pack
 from suyton.adapters.rules.provision import Provision, Provisions
 from suyton.adapters.rules.rulebook_builder import find_award_provision
 from suyton.adapters.rules.table_parsing import BALLOT_KEYS, BALLOT_TABLES, CORE_LIMITS, PLAIN_KEYS, UNRETURNED_OPINIONS
 from suyton.adapters.toml_reader import DataFileFault
-from suyton.domain.authority import Role
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.rules.allowance import Allowance
 from suyton.domain.rules.award_rules import (
     LAST_STATION_BY_AUTHORITY,

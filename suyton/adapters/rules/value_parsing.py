@@ -9,7 +9,7 @@ from typing import TypeVar
 
 from suyton.adapters.rules.provision import read_citation
 from suyton.adapters.toml_reader import Section
-from suyton.domain.authority import Role
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.rules.award_rules import (
     LAST_STATION_BY_AUTHORITY,
     BaseWage,

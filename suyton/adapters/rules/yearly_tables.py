@@ -9,7 +9,7 @@ from typing import TypeVar
 
 from suyton.adapters.rules.provision import read_citation
 from suyton.adapters.toml_reader import Section
-from suyton.domain.ministry_tables import Length, Reach, TableLine, YearlyTable
+from suyton.domain.ministry_report_tables import Length, Reach, TableLine, YearlyTable
 from suyton.domain.rules.award_rules import CommendationKind, Occupation, SubjectKind
 
 TermT = TypeVar("TermT", bound=StrEnum)

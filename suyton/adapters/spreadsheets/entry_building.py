@@ -18,11 +18,11 @@ from suyton.adapters.spreadsheets.spreadsheet_format import (
     SpreadsheetEntry,
     SpreadsheetFormat,
 )
-from suyton.adapters.spreadsheets.titles import TitleReader
+from suyton.adapters.spreadsheets.title_row_values import TitleReader
 from suyton.adapters.spreadsheets.user_mapping import IGNORED, SavedMapping, SpreadsheetMapping
-from suyton.domain.names import normalize_typed_text, strip_honorific
+from suyton.domain.name_matching import normalize_typed_text, strip_honorific
 from suyton.domain.text.parse_results import Empty, Guessed, NotUnderstood, Read, get_value
-from suyton.domain.text.phrases import split_at_first_separator, trim
+from suyton.domain.text.phrase_matching import split_at_first_separator, trim
 
 
 class EntryBuilder:

@@ -11,11 +11,12 @@ from typing import BinaryIO
 
 from suyton.adapters.spreadsheets.cells import Cell, FileUnusable, WorksheetPage
 from suyton.adapters.spreadsheets.column_guesses import convert_tick_to_heading_value
-from suyton.adapters.spreadsheets.date_columns import DateColumn, infer_displayed_day_order
+from suyton.adapters.spreadsheets.date_order_detection import DateColumn, infer_displayed_day_order
 from suyton.adapters.spreadsheets.entry_building import EntryBuilder, normalize_text_keeping_lines
 from suyton.adapters.spreadsheets.headings import FieldSpec, is_row_number_heading
 from suyton.adapters.spreadsheets.remarks import Remark, RemarkFinder
 from suyton.adapters.spreadsheets.row_kinds import HEADING_REASONS, has_row_number
+from suyton.adapters.spreadsheets.sandboxed_reading import format_cell_reference, read_worksheets
 from suyton.adapters.spreadsheets.score_sheet_reading import CellError
 from suyton.adapters.spreadsheets.spreadsheet_format import (
     REMARK,
@@ -28,11 +29,10 @@ from suyton.adapters.spreadsheets.spreadsheet_format import (
 )
 from suyton.adapters.spreadsheets.table_finding import find_tables
 from suyton.adapters.spreadsheets.tables import SheetRow, Table
-from suyton.adapters.spreadsheets.titles import TitleReader
+from suyton.adapters.spreadsheets.title_row_values import TitleReader
 from suyton.adapters.spreadsheets.unused_words import find_unused_words
 from suyton.adapters.spreadsheets.user_mapping import IGNORED, UNCLEAR_MARK, SavedMapping, SpreadsheetMapping
-from suyton.adapters.spreadsheets.workbook import format_cell_reference, read_worksheets
-from suyton.domain.text.phrases import trim_name
+from suyton.domain.text.phrase_matching import trim_name
 from suyton.domain.text.refusal_phrases import says_revoked
 
 ENTRIES_PER_ROW = 3

@@ -7,8 +7,8 @@ from dataclasses import dataclass
 from functools import lru_cache
 
 from suyton.adapters.spreadsheets.cells import MergedRange, Row, WorksheetPage
-from suyton.domain.names import fold_for_search
-from suyton.domain.text.phrases import compile_phrase, find_all, match_start, match_whole, normalize_phrase
+from suyton.domain.name_matching import fold_for_search
+from suyton.domain.text.phrase_matching import compile_phrase, find_all, match_start, match_whole, normalize_phrase
 
 MAX_HEADER_ROWS = 3
 MAX_HEADING_LENGTH = 200
@@ -21,7 +21,7 @@ _ROW_NUMBER_HEADING = "s?tt|số tt|(số )?thứ tự|no"
 class ColumnPatterns:
     """Patterns and tests that identify a field's spreadsheet column when its heading is not an exact match.
 
-    The patterns are written as `suyton.domain.text.phrases` describes.
+    The patterns are written as `suyton.domain.text.phrase_matching` describes.
     """
 
     pattern: str = ""

@@ -15,8 +15,8 @@ from suyton.adapters.spreadsheets.headings import normalize_heading_text
 from suyton.adapters.spreadsheets.row_kinds import Labels, is_title
 from suyton.adapters.spreadsheets.spreadsheet_format import SpreadsheetFormat
 from suyton.adapters.spreadsheets.tables import SheetRow, Table
-from suyton.domain.names import normalize_typed_text
-from suyton.domain.text.phrases import find_all, match_start, match_whole, normalize_phrase
+from suyton.domain.name_matching import normalize_typed_text
+from suyton.domain.text.phrase_matching import find_all, match_start, match_whole, normalize_phrase
 from suyton.domain.text.refusal_phrases import says_not_granted, says_refused, says_revoked
 
 _REMARK = "ghi chú|chú thích|lưu ý|nhận xét|diễn giải|note|lý do(?! (khen|tặng|được))"

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from suyton.adapters.spreadsheets.cells import Row, WorksheetPage
 from suyton.adapters.spreadsheets.headings import FieldSpec, get_name_spec, normalize_heading_text
 from suyton.adapters.spreadsheets.user_mapping import IGNORED
-from suyton.domain.text.phrases import match_start, trim_name
+from suyton.domain.text.phrase_matching import match_start, trim_name
 
 HEADING_REASONS = frozenset({"title", "heading", "part", "total"})
 """The reasons for skipping a row that belongs to a list's frame."""

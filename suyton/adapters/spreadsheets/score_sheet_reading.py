@@ -12,6 +12,7 @@ from typing import BinaryIO
 
 from suyton.adapters.spreadsheets.cells import Cell, FileUnusable, Row, WorksheetPage
 from suyton.adapters.spreadsheets.row_kinds import is_total
+from suyton.adapters.spreadsheets.sandboxed_reading import format_cell_reference, read_worksheets
 from suyton.adapters.spreadsheets.score_sheet_layout import (
     CODE,
     FILE_NAME,
@@ -25,10 +26,9 @@ from suyton.adapters.spreadsheets.score_sheet_layout import (
     SheetToFill,
     format_score_sheet_identifier,
 )
-from suyton.adapters.spreadsheets.workbook import format_cell_reference, read_worksheets
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import SheetFileFaulty
-from suyton.domain.names import normalize_typed_text
+from suyton.domain.name_matching import normalize_typed_text
 from suyton.domain.round import score_table
 from suyton.domain.round.score_table import SheetLine
 from suyton.domain.text.points_parsing import parse_points

@@ -14,18 +14,18 @@ from itertools import groupby
 from typing import BinaryIO
 
 from suyton.adapters.spreadsheets.cells import Cell, DisplayedValue, FileUnusable, WorksheetPage
-from suyton.adapters.spreadsheets.criteria_phrases import (
+from suyton.adapters.spreadsheets.headings import FieldSpec
+from suyton.adapters.spreadsheets.sandboxed_reading import read_worksheets
+from suyton.adapters.spreadsheets.score_criteria_parsing import (
     are_alternative_grades,
     list_criterion_kinds_in_name,
     read_points_in_name,
     read_signed_points,
 )
-from suyton.adapters.spreadsheets.headings import FieldSpec
 from suyton.adapters.spreadsheets.table_finding import find_tables
 from suyton.adapters.spreadsheets.tables import SheetRow, Table
-from suyton.adapters.spreadsheets.workbook import read_worksheets
 from suyton.adapters.spreadsheets.workbook_builder import WorkbookBuilder, format_cell_reference
-from suyton.domain.names import fold_for_search, normalize_typed_text
+from suyton.domain.name_matching import fold_for_search, normalize_typed_text
 from suyton.domain.round.score_table import CriterionKind
 from suyton.domain.text.points_parsing import parse_points
 

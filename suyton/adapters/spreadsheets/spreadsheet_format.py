@@ -10,7 +10,7 @@ from suyton.adapters.spreadsheets.headings import ColumnPatterns, list_column_ke
 from suyton.adapters.spreadsheets.score_sheet_reading import CellError
 from suyton.adapters.spreadsheets.tables import ColumnGuesser, SheetRow, Table
 from suyton.adapters.spreadsheets.user_mapping import IGNORED, UNCLEAR_MARK, SavedMapping, SpreadsheetMapping
-from suyton.domain.names import fold_for_search
+from suyton.domain.name_matching import fold_for_search
 from suyton.domain.text.abbreviations import canonicalize_award_name, index_name_variants
 from suyton.domain.text.parse_results import Empty, Read, Reading, guess_or_not_understood
 

@@ -42,7 +42,7 @@ from suyton.adapters.spreadsheets.row_kinds import (
 )
 from suyton.adapters.spreadsheets.tables import ColumnGuesser, SheetRow, Table
 from suyton.adapters.spreadsheets.user_mapping import IGNORED, TableMapping
-from suyton.domain.text.phrases import find_all, match_whole, normalize_phrase, trim_name
+from suyton.domain.text.phrase_matching import find_all, match_whole, normalize_phrase, trim_name
 
 HEADINGS_WITHIN = 30
 """How many non-empty rows at the top of a worksheet are searched for the first headings."""

@@ -6,9 +6,9 @@ from functools import lru_cache
 
 from suyton.adapters.spreadsheets.column_guesses import NO_TICK, is_tick
 from suyton.adapters.spreadsheets.spreadsheet_format import Column
-from suyton.domain.names import fold_for_search
-from suyton.domain.text.nominee_cells import split_person_cell
-from suyton.domain.text.phrases import CACHED_TEXTS, trim, trim_name
+from suyton.domain.name_matching import fold_for_search
+from suyton.domain.text.nominee_cell_parsing import split_person_cell
+from suyton.domain.text.phrase_matching import CACHED_TEXTS, trim, trim_name
 
 _LABELS = (
     "và về việc của do theo tại thuộc trực công tác chức vụ ông bà quyết định qđ số ký ngày tháng năm"

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import click
 
-from suyton.adapters.ballot_encryption.count_file import CountFileFault, parse_count_bytes
+from suyton.adapters.ballot_encryption.published_count_file import CountFileFault, parse_count_bytes
 from suyton.adapters.rules import RulePacks
 from suyton.cli.base import command, language_option, print_error
 from suyton.cli.terminal import load_wording_with_awards, make_printable
@@ -18,7 +18,7 @@ from suyton.domain.ballot.published_count import (
     verify_published_count,
 )
 from suyton.wording import Language
-from suyton.wording.counts import format_candidate_recount, format_count_check_result
+from suyton.wording.vote_count_messages import format_candidate_recount, format_count_check_result
 
 
 class CountPrinter:

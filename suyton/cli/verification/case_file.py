@@ -10,10 +10,10 @@ import click
 from suyton.adapters.features.archive.case_file import CaseFileReport, NoCaseFile, verify_case_file
 from suyton.cli.base import command, language_option, print_error
 from suyton.cli.terminal import make_printable
-from suyton.domain.calendar import HANOI
-from suyton.domain.decision.signatures import OFFICE_ENTRY_TAGS
+from suyton.domain.decision.recorded_signatures import OFFICE_ENTRY_TAGS
+from suyton.domain.working_days import HANOI
+from suyton.transparency.merkle_tree import ProofFault
 from suyton.transparency.signed_notes import Verifier
-from suyton.transparency.tree import ProofFault
 from suyton.wording import Language, Wording
 
 

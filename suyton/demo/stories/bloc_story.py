@@ -5,10 +5,10 @@ from datetime import timedelta
 
 from suyton.client import Json
 from suyton.demo.act_player import StoryPlayer, format_time_from_now
-from suyton.demo.province import BAC_KAN
+from suyton.demo.invented_nominees import read_subjects
 from suyton.demo.province_file import read_province_file
+from suyton.demo.province_loading import BAC_KAN
 from suyton.demo.story_file import CandidateScript, RoundScript
-from suyton.demo.subjects import read_subjects
 from suyton.demo.unit_papers import UnitPaper, get_officers_unit, render_unit_paper
 
 DOSSIER_PAPER_KINDS = ("submission_letter", "achievement_report", "selection_minutes")

@@ -5,7 +5,7 @@ from datetime import timedelta
 from suyton.demo.act_player import StoryPlayer, extract_case_id
 from suyton.demo.stories.bloc_story import DOSSIER_PAPER_KINDS, upload_dossier_paper
 from suyton.demo.stories.council_story import STANDING_OFFICER
-from suyton.domain.calendar import to_local_date
+from suyton.domain.working_days import to_local_date
 
 MOVEMENT = "Chuyển đổi số trong cơ quan nhà nước"
 LATE_UNIT = "so-y-te"

@@ -7,8 +7,8 @@ from datetime import date, datetime, timedelta
 from suyton.domain.accounts.requests import DismissPerson, OnPerson, ReadmitPerson, Relieve
 from suyton.domain.accounts.state import Office, Person, Successor
 from suyton.domain.audit import Entry
-from suyton.domain.authority import Appointment
-from suyton.domain.calendar import start_of_day, to_local_date
+from suyton.domain.roles_and_permissions import Appointment
+from suyton.domain.working_days import start_of_day, to_local_date
 
 _DAY = timedelta(days=1)
 

@@ -2,9 +2,9 @@
 
 from enum import StrEnum
 
-from suyton.domain.authority import STAND_IN_ROLES, Role
 from suyton.domain.exception_kinds import USUAL
 from suyton.domain.procedure import Procedure, define_transition
+from suyton.domain.roles_and_permissions import STAND_IN_ROLES, Role
 
 
 class PersonStage(StrEnum):

@@ -26,12 +26,12 @@ from suyton.domain.accounts.state import (
     parse_role_and_scope,
 )
 from suyton.domain.audit import Entry
-from suyton.domain.authority import STAND_IN_ROLES, Appointment, Role
-from suyton.domain.calendar import check_deadline_in_future, start_of_day, to_local_date
-from suyton.domain.endpoint import Endpoint
+from suyton.domain.endpoint_declaration import Endpoint
 from suyton.domain.procedure import Act, Change, Permit, Scopes
 from suyton.domain.request import Reason, Remark, Request
+from suyton.domain.roles_and_permissions import STAND_IN_ROLES, Appointment, Role
 from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.working_days import check_deadline_in_future, start_of_day, to_local_date
 
 LOGIN_PATTERN = re.compile(r"[a-z0-9](?:[a-z0-9.@_-]{1,62}[a-z0-9])")
 """A login that can be typed on any keyboard and is safe in a URL."""

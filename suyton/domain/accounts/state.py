@@ -11,7 +11,7 @@ from suyton.domain import errors
 from suyton.domain.accounts.procedure import (
     PersonStage,
 )
-from suyton.domain.authority import OPERATOR_ROLES, ROLE_PROPERTIES, Appointment, Role, ScopeKind
+from suyton.domain.roles_and_permissions import OPERATOR_ROLES, ROLE_PROPERTIES, Appointment, Role, ScopeKind
 from suyton.domain.units.organisation import Province
 
 

@@ -6,8 +6,8 @@ from datetime import datetime
 from enum import StrEnum
 
 from suyton.domain import errors
-from suyton.domain.authority import Actor, Role
 from suyton.domain.procedure import drop_empty_values
+from suyton.domain.roles_and_permissions import Actor, Role
 from suyton.domain.rules.award_rules import PaperForm, Recusal, TieRule
 from suyton.domain.rules.rulebook import AwardRule, BallotRule, Rulebook
 

@@ -13,7 +13,6 @@ from datetime import datetime
 from enum import StrEnum
 
 from suyton.domain.audit import SealedEntry
-from suyton.domain.authority import Actor, Role
 from suyton.domain.ballot.ballot import (
     Ballot,
     BallotReceipt,
@@ -30,6 +29,7 @@ from suyton.domain.ballot.ballot import (
     validate_ballot_paper,
 )
 from suyton.domain.errors import DomainError
+from suyton.domain.roles_and_permissions import Actor, Role
 from suyton.domain.rules.rulebook import BallotRule
 
 

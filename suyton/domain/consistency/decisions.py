@@ -5,8 +5,7 @@ from collections.abc import Collection, Hashable, Iterable, Iterator, Mapping, S
 from dataclasses import dataclass, replace
 from datetime import date, datetime
 
-from suyton.domain.calendar import to_local_date
-from suyton.domain.consistency import remedies
+from suyton.domain.consistency import repair_instructions
 from suyton.domain.consistency.nominations import find_decision_date
 from suyton.domain.decision.corrections import apply_later_decisions
 from suyton.domain.decision.issuing import find_base_wage, get_decision_date
@@ -29,11 +28,12 @@ from suyton.domain.decision.procedure import (
 from suyton.domain.decision.state import Decision, DecisionKind, Recipient
 from suyton.domain.decision.tasks import SIGNER_TASKS, list_open_tasks
 from suyton.domain.invariants import Invariant, Violation
-from suyton.domain.nomination.list_acts import ListAct
+from suyton.domain.nomination.acts_from_other_cases import ListAct
 from suyton.domain.nomination.procedure import CANCELLED_STAGES, GRANTED_STAGES, NominationStage
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.rules.award_rules import BaseWage
 from suyton.domain.task import Task
+from suyton.domain.working_days import to_local_date
 
 
 @dataclass(frozen=True)
@@ -54,11 +54,11 @@ def verify_drafter_is_not_signer(decision: Decision, logged_acts: Sequence[Logge
     drafter_id = logged_acts[0].account_id
     if decision.signer_id == drafter_id:
         detail = f"the account {decision.signer_id} both drafted and signed it"
-        yield Violation(Invariant.TWO_ACCOUNTS, decision.chain, detail, remedies.REVIEW)
+        yield Violation(Invariant.TWO_ACCOUNTS, decision.chain, detail, repair_instructions.REVIEW)
     issuer_ids = [act.account_id for act in logged_acts if act.tag == ISSUED_ON_PAPER]
     if decision.is_on_paper and issuer_ids and issuer_ids[-1] == drafter_id:
         detail = f"the account {issuer_ids[-1]} both drafted it and issued it on paper"
-        yield Violation(Invariant.TWO_ACCOUNTS, decision.chain, detail, remedies.REVIEW)
+        yield Violation(Invariant.TWO_ACCOUNTS, decision.chain, detail, repair_instructions.REVIEW)
 
 
 def verify_cleared_before_signing(decision: Decision, logged_acts: Sequence[LoggedAct]) -> Iterator[Violation]:
@@ -79,7 +79,7 @@ def verify_cleared_before_signing(decision: Decision, logged_acts: Sequence[Logg
     step_count = len(decision.review.steps)
     if len(reviewer_ids_at_signing) < step_count:
         detail = f"it was signed with {len(reviewer_ids_at_signing)} of its {step_count} clearances"
-        yield Violation(Invariant.CLEARED_BEFORE_SIGNING, decision.chain, detail, remedies.REVIEW)
+        yield Violation(Invariant.CLEARED_BEFORE_SIGNING, decision.chain, detail, repair_instructions.REVIEW)
 
 
 def verify_decision_date(
@@ -126,21 +126,21 @@ def verify_paper_matches_print(
         detail = f"it differs from print {decision.print_version}: {parts_text}" if changed_parts else ""
 
     if detail:
-        yield Violation(Invariant.PAPER_MATCHES_PRINT, decision.chain, detail, remedies.REVIEW)
+        yield Violation(Invariant.PAPER_MATCHES_PRINT, decision.chain, detail, repair_instructions.REVIEW)
 
 
 def verify_tasks_exist_iff_open(decision: Decision, tasks: Collection[Task]) -> Iterator[Violation]:
     """Check that a decision has tasks if and only if it is open or its annulment is requested."""
     if bool(tasks) != bool(list_open_tasks(decision)):
         detail = f"it is {decision.stage} and has {len(tasks)} tasks"
-        yield Violation(Invariant.NO_DEAD_END, decision.chain, detail, remedies.REPAIR_DATA)
+        yield Violation(Invariant.NO_DEAD_END, decision.chain, detail, repair_instructions.REPAIR_DATA)
 
 
 def verify_no_task_to_sign_obsolete(change: Decision, tasks: Collection[Task]) -> Iterator[Violation]:
     """Check that nobody is asked to sign a correction or cancellation that is obsolete."""
     if any(task.act in SIGNER_TASKS for task in tasks):
         detail = "it awaits a signature, but its award can no longer be changed"
-        yield Violation(Invariant.NO_DEAD_END, change.chain, detail, remedies.REPAIR_DATA)
+        yield Violation(Invariant.NO_DEAD_END, change.chain, detail, repair_instructions.REPAIR_DATA)
 
 
 def verify_prize_base_wage(
@@ -156,7 +156,7 @@ def verify_prize_base_wage(
         detail = f"its prizes follow a base wage of {decision.wage_vnd}, which is not that of {day}"
         # Where a sealed file or a cancellation states the wrong sum, only people can change it.
         is_stated = not decision.is_on_paper or bool(_map_cancellations_by_nomination(later_decisions))
-        remedy = remedies.REVIEW if is_stated else remedies.REPAIR_DATA
+        remedy = repair_instructions.REVIEW if is_stated else repair_instructions.REPAIR_DATA
         yield Violation(Invariant.MONEY_FOLLOWS_DATE, decision.chain, detail, remedy)
 
 
@@ -189,7 +189,7 @@ def verify_prize_deductions(
                 f"{recipient.paid_before_vnd} was deducted from the prize of {recipient.nomination_id}, "
                 f"but other titles of that day paid {other_prizes_vnd}"
             )
-            yield Violation(Invariant.MONEY_FOLLOWS_DATE, decision.chain, detail, remedies.REVIEW)
+            yield Violation(Invariant.MONEY_FOLLOWS_DATE, decision.chain, detail, repair_instructions.REVIEW)
 
 
 def verify_cases_match_decision(
@@ -200,7 +200,7 @@ def verify_cases_match_decision(
         for case in cases:
             if case.decision_id == decision.id and case.stage in GRANTED_STAGES:
                 detail = f"it is {case.stage}, but {decision.chain} is {decision.stage}"
-                yield _build_mismatch_violation(case, detail, remedies.RESEND, decision.chain)
+                yield _build_mismatch_violation(case, detail, repair_instructions.RESEND, decision.chain)
     elif decision.kind is DecisionKind.GRANT:
         cancellations_by_nomination_id = _map_cancellations_by_nomination(later_decisions)
         recipients_by_case_id = {
@@ -245,13 +245,13 @@ def _map_cancellations_by_nomination(decisions: Iterable[Decision]) -> dict[str,
 def _verify_awarded_case(case: Nomination, grant: Decision, recipient: Recipient) -> Iterator[Violation]:
     if case.stage is not NominationStage.AWARDED or case.decision_id != grant.id:
         detail = f"it is {case.stage}, but {grant.number} grants it"
-        yield _build_mismatch_violation(case, detail, remedies.RESEND, grant.chain)
+        yield _build_mismatch_violation(case, detail, repair_instructions.RESEND, grant.chain)
         return
     yield from _verify_grant_number_and_date(case, grant)
     # A unit's own name follows its renamings, and a destroyed dossier has no name.
     if case.subject_id and not case.destroyed_at and case.subject_name != recipient.name:
         detail = f"its name is not the one that {grant.number} and its corrections give"
-        yield _build_mismatch_violation(case, detail, remedies.REVIEW)
+        yield _build_mismatch_violation(case, detail, repair_instructions.REVIEW)
 
 
 def _verify_cancelled_case(case: Nomination, grant: Decision, cancellation: Decision) -> Iterator[Violation]:
@@ -259,13 +259,13 @@ def _verify_cancelled_case(case: Nomination, grant: Decision, cancellation: Deci
         return
     if case.stage not in CANCELLED_STAGES:
         detail = f"it is {case.stage}, but {cancellation.number} cancels it"
-        yield _build_mismatch_violation(case, detail, remedies.RESEND, cancellation.chain)
+        yield _build_mismatch_violation(case, detail, repair_instructions.RESEND, cancellation.chain)
         return
 
     yield from _verify_grant_number_and_date(case, grant)
     if case.recovery and case.recovery.cancelled_by != cancellation.number:
         detail = f"it names {case.recovery.cancelled_by}, but {cancellation.number} cancels it"
-        yield _build_mismatch_violation(case, detail, remedies.REPAIR_DATA)
+        yield _build_mismatch_violation(case, detail, repair_instructions.REPAIR_DATA)
 
 
 def _verify_grant_number_and_date(case: Nomination, grant: Decision) -> Iterator[Violation]:
@@ -274,7 +274,7 @@ def _verify_grant_number_and_date(case: Nomination, grant: Decision) -> Iterator
             f"it names {case.decision_number} of {find_decision_date(case)}, "
             f"but its decision is {grant.number} of {get_decision_date(grant)}"
         )
-        yield _build_mismatch_violation(case, detail, remedies.REPAIR_DATA)
+        yield _build_mismatch_violation(case, detail, repair_instructions.REPAIR_DATA)
 
 
 def _has_wrong_number_or_date(case: Nomination, grant: Decision) -> bool:
@@ -311,11 +311,11 @@ class DuplicateNumberFinder:
                 yield Violation(Invariant.UNIQUE_NUMBERS, chain, detail, _choose_paper_fix_or_review(decision))
             else:
                 detail = f"{chains_by_number[number]} has the golden-book number {number} of {year} too"
-                yield Violation(Invariant.UNIQUE_NUMBERS, chain, detail, remedies.REVIEW)
+                yield Violation(Invariant.UNIQUE_NUMBERS, chain, detail, repair_instructions.REVIEW)
 
 
 def _choose_paper_fix_or_review(decision: Decision) -> str:
-    return remedies.CORRECT_ENTRY if decision.is_on_paper else remedies.REVIEW
+    return repair_instructions.CORRECT_ENTRY if decision.is_on_paper else repair_instructions.REVIEW
 
 
 def _build_mismatch_violation(case: Nomination, detail: str, remedy: str, sender_chain: str = "") -> Violation:

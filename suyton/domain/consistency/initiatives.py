@@ -3,7 +3,7 @@
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
-from suyton.domain.consistency import remedies
+from suyton.domain.consistency import repair_instructions
 from suyton.domain.invariants import Invariant, Violation
 from suyton.domain.nomination.appraisal import build_eligibility_check_input
 from suyton.domain.nomination.state import Nomination
@@ -27,7 +27,7 @@ def verify_initiatives_suffice(
         needed_initiative_ids = choose_initiatives(claim_facts, ground_id)
         if len(free_initiative_ids) < len(needed_initiative_ids):
             detail = "it passed on an initiative that counts for another award too"
-            yield Violation(Invariant.ONCE_ONLY, case.chain, detail, remedies.REVIEW)
+            yield Violation(Invariant.ONCE_ONLY, case.chain, detail, repair_instructions.REVIEW)
 
         uses = (InitiativeUse(initiative_id, case.id, case.award_id) for initiative_id in free_initiative_ids)
         record = replace(record, initiative_uses=(*(record.initiative_uses or ()), *uses))

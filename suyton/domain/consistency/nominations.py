@@ -6,16 +6,15 @@ from dataclasses import dataclass
 from datetime import date, datetime
 
 from suyton.domain.audit import Entry
-from suyton.domain.authority import Role
-from suyton.domain.calendar import to_local_date
-from suyton.domain.consistency import remedies
+from suyton.domain.case_messages import find_awaited_chain
+from suyton.domain.consistency import repair_instructions
 from suyton.domain.invariants import Invariant, Violation
-from suyton.domain.movement.matching import is_misnamed_in_case, is_named_by, limits_award
+from suyton.domain.movement.name_evasion_checks import is_misnamed_in_case, is_named_by, limits_award
 from suyton.domain.movement.state import Movement
 from suyton.domain.nomination import receipt_date
 from suyton.domain.nomination.candidature import find_contradicting_year
-from suyton.domain.nomination.history import vote_order
-from suyton.domain.nomination.opinions import ScanUse
+from suyton.domain.nomination.history import earliest_allowed_dates
+from suyton.domain.nomination.opinions_and_objections import ScanUse
 from suyton.domain.nomination.procedure import (
     PROCEDURE,
     STAGES_AFTER_VOTE,
@@ -25,10 +24,11 @@ from suyton.domain.nomination.procedure import (
 )
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.nomination.tasks import list_open_tasks
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.rules.award_rules import CommendationKind, Station
-from suyton.domain.rules.edition import extract_own_suffix
-from suyton.domain.signals import find_awaited_chain
+from suyton.domain.rules.pack_display import extract_own_suffix
 from suyton.domain.task import Task, identify_task
+from suyton.domain.working_days import to_local_date
 
 
 @dataclass(frozen=True)
@@ -57,7 +57,7 @@ def verify_awaited_case_lists_it(case: Nomination, *, is_listed: bool) -> Iterat
             invariant=Invariant.NO_DEAD_END,
             subject=case.chain,
             detail=detail,
-            repair=remedies.RESEND,
+            repair=repair_instructions.RESEND,
             sender=find_chain_that_must_list(case),
         )
 
@@ -69,17 +69,17 @@ def verify_nomination_tasks(case: Nomination, stored_tasks: Collection[Task]) ->
 
     if not (case.is_closed or tasks or find_chain_that_must_list(case)):
         detail = f"it is {case.stage} and awaits nobody"
-        yield Violation(Invariant.NO_DEAD_END, case.chain, detail, remedies.REVIEW)
+        yield Violation(Invariant.NO_DEAD_END, case.chain, detail, repair_instructions.REVIEW)
 
     for task in tasks:
         if not _can_task_be_done(case, task):
             detail = f"{task.role} cannot do the task {task.act} while it is {case.stage}"
-            yield Violation(Invariant.NO_DEAD_END, case.chain, detail, remedies.REVIEW)
+            yield Violation(Invariant.NO_DEAD_END, case.chain, detail, repair_instructions.REVIEW)
 
 
 def report_lost_deadline(case: Nomination) -> Violation:
     detail = f"it is {case.stage} without the time limit of that stage"
-    return Violation(Invariant.DEADLINE_FOLLOWS_STAGE, case.chain, detail, remedies.REPAIR_DATA)
+    return Violation(Invariant.DEADLINE_FOLLOWS_STAGE, case.chain, detail, repair_instructions.REPAIR_DATA)
 
 
 def verify_stored_tasks(
@@ -89,7 +89,7 @@ def verify_stored_tasks(
     stored_keys = set(map(identify_task, stored_tasks))
     if differing_acts := sorted({act for act, *_ in expected_keys ^ stored_keys}):
         detail = f"its task list is wrong about {', '.join(differing_acts)}"
-        yield Violation(Invariant.NO_DEAD_END, chain, detail, remedies.REPAIR_DATA)
+        yield Violation(Invariant.NO_DEAD_END, chain, detail, repair_instructions.REPAIR_DATA)
 
 
 def _can_task_be_done(case: Nomination, task: Task) -> bool:
@@ -112,7 +112,7 @@ def verify_outcome_notified(case: Nomination, notices: Collection[SentNotice]) -
         detail = f"its unit was not notified of the number {case.decision_number}"
     else:
         return
-    yield Violation(Invariant.OUTCOME_ANNOUNCED, case.chain, detail, remedies.REPAIR_DATA)
+    yield Violation(Invariant.OUTCOME_ANNOUNCED, case.chain, detail, repair_instructions.REPAIR_DATA)
 
 
 def verify_award_not_dated_too_early(case: Nomination) -> Iterator[Violation]:
@@ -128,7 +128,7 @@ def verify_award_not_dated_too_early(case: Nomination) -> Iterator[Violation]:
     earliest_day = max(date(case.year, 1, 1) if is_entered_by_hand else date.min, case.achieved_from or date.min)
     if day < earliest_day:
         detail = f"its decision is dated {day}, before the achievement began on {earliest_day}"
-        remedy = remedies.REENTER_DECISION if is_entered_by_hand else remedies.REVIEW
+        remedy = repair_instructions.REENTER_DECISION if is_entered_by_hand else repair_instructions.REVIEW
         yield Violation(Invariant.DATES_IN_ORDER, case.chain, detail, remedy)
 
 
@@ -142,18 +142,20 @@ _STAGES_AFTER_COUNCIL = {
     NominationStage.FORWARDED,
 }
 _RECOMMENDATION_TAGS = list_audit_tags(NominationAct.RECOMMEND)
-INPUT_HISTORY_TAGS = vote_order.VOTE_ORDER_TAGS | _RECOMMENDATION_TAGS
+INPUT_HISTORY_TAGS = earliest_allowed_dates.VOTE_ORDER_TAGS | _RECOMMENDATION_TAGS
 """The audit entries that `verify_day_of_receipt` and `verify_council_voted_last` read."""
 
 
 def _choose_remedy(case: Nomination, remedy_while_open: str) -> str:
-    return remedies.REVIEW if case.is_closed else remedy_while_open
+    return repair_instructions.REVIEW if case.is_closed else remedy_while_open
 
 
 def verify_year_follows_achievement(case: Nomination) -> Iterator[Violation]:
     if achievement_year := find_contradicting_year(case):
         detail = f"it counts in {case.year}, but its achievement, which lasts until {case.achieved_to}, counts in {achievement_year}"
-        yield Violation(Invariant.DATES_IN_ORDER, case.chain, detail, _choose_remedy(case, remedies.PROPOSE_AGAIN))
+        yield Violation(
+            Invariant.DATES_IN_ORDER, case.chain, detail, _choose_remedy(case, repair_instructions.PROPOSE_AGAIN)
+        )
 
 
 def verify_movement_identified(case: Nomination, movements: Collection[Movement]) -> Iterator[Violation]:
@@ -170,7 +172,7 @@ def verify_movement_identified(case: Nomination, movements: Collection[Movement]
                 f"it seems to be for {movement.chain} under another name or kind, and does not count in its allowances"
             )
             yield Violation(
-                Invariant.WITHIN_ALLOWANCE, case.chain, detail, _choose_remedy(case, remedies.PROPOSE_AGAIN)
+                Invariant.WITHIN_ALLOWANCE, case.chain, detail, _choose_remedy(case, repair_instructions.PROPOSE_AGAIN)
             )
 
 
@@ -188,10 +190,12 @@ def verify_day_of_receipt(case: Nomination, entries: Sequence[Entry]) -> Iterato
     period_start_day = to_local_date(receipt_date.get_appraisal_period_start(case, original_rules_and_arrival))
     if extract_own_suffix(case.pack_id) != extract_own_suffix(original_rules_and_arrival.pack_id):
         detail = f"its day of receipt moved it from {original_rules_and_arrival.pack_id} to {case.pack_id}, whose own rules may differ"
-        yield Violation(Invariant.ONE_SOURCE, case.chain, detail, _choose_remedy(case, remedies.REENTER_RECEIPT))
+        yield Violation(
+            Invariant.ONE_SOURCE, case.chain, detail, _choose_remedy(case, repair_instructions.REENTER_RECEIPT)
+        )
     elif case.stage is NominationStage.IN_APPRAISAL and period_start_day != to_local_date(case.stage_since):
         detail = f"its deadline is not counted from its receipt on {period_start_day}"
-        yield Violation(Invariant.DATES_IN_ORDER, case.chain, detail, remedies.REENTER_RECEIPT)
+        yield Violation(Invariant.DATES_IN_ORDER, case.chain, detail, repair_instructions.REENTER_RECEIPT)
 
 
 def verify_council_voted_last(case: Nomination, entries: Sequence[Entry]) -> Iterator[Violation]:
@@ -200,12 +204,12 @@ def verify_council_voted_last(case: Nomination, entries: Sequence[Entry]) -> Ite
     if vote_entry is None or case.paper_vote is not Station.COUNCIL or case.stage not in _STAGES_AFTER_COUNCIL:
         return
 
-    vote_day = vote_order.get_day_of_vote(vote_entry)
-    lower_bound = vote_order.find_earliest_council_day(case, entries)
+    vote_day = earliest_allowed_dates.get_day_of_vote(vote_entry)
+    lower_bound = earliest_allowed_dates.find_earliest_council_day(case, entries)
     if vote_day < lower_bound.day:
         detail = f"the council's vote is dated {vote_day}, before the {lower_bound.cause.replace('_', ' ')} of {lower_bound.day}"
         may_annul = case.stage in STAGES_AFTER_VOTE[Station.COUNCIL]
-        remedy = remedies.ANNUL_PAPER_VOTE if may_annul else remedies.REVIEW
+        remedy = repair_instructions.ANNUL_PAPER_VOTE if may_annul else repair_instructions.REVIEW
         yield Violation(Invariant.DATES_IN_ORDER, case.chain, detail, remedy)
 
 
@@ -224,5 +228,5 @@ def find_scans_used_for_two_answers(answer_entries: Iterable[Entry]) -> Iterator
                 for other_use in earlier_uses
             ):
                 detail = f"the file {scan.sha256[:12]} stands for the answers of two bodies, or for opposite answers"
-                yield Violation(Invariant.ONE_SOURCE, entry.chain, detail, remedies.REVIEW)
+                yield Violation(Invariant.ONE_SOURCE, entry.chain, detail, repair_instructions.REVIEW)
             earlier_uses.append(scan_use)

@@ -4,7 +4,7 @@ from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 from datetime import datetime
 
-from suyton.domain.consistency import remedies
+from suyton.domain.consistency import repair_instructions
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.state import Decision
 from suyton.domain.invariants import Invariant, Violation
@@ -26,7 +26,7 @@ _OF_CLOSING = {"ballot_opened", "opinion_asked", "ballot_moved"}
 def verify_newest_notices(case: Announced, sent_notices: Sequence[Notice], now: datetime) -> Iterator[Violation]:
     if codes := sorted({correction.code for correction in list_corrections(case, sent_notices, now)}):
         detail = f"somebody's newest notice is false, for want of {' and '.join(codes)}"
-        yield Violation(Invariant.NOTICES_TRUE, case.chain, detail, remedies.REPAIR_DATA)
+        yield Violation(Invariant.NOTICES_TRUE, case.chain, detail, repair_instructions.REPAIR_DATA)
 
 
 def list_corrections(case: Announced, sent_notices: Sequence[Notice], now: datetime) -> Iterator[Notice]:

@@ -4,8 +4,7 @@ from collections.abc import Collection, Iterator
 from dataclasses import replace
 from datetime import datetime
 
-from suyton.domain.authority import SYSTEM_ACTOR
-from suyton.domain.consistency import remedies
+from suyton.domain.consistency import repair_instructions
 from suyton.domain.consistency.nominations import find_decision_date
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.state import Decision, Recipient
@@ -17,6 +16,7 @@ from suyton.domain.record.fact_acts import FactStanding, RecordedFact, Subject
 from suyton.domain.record.identity import is_name_of_unit
 from suyton.domain.record.name_check import RecordNames, can_subject_be_both_kinds
 from suyton.domain.record.record import Honour
+from suyton.domain.roles_and_permissions import SYSTEM_ACTOR
 from suyton.domain.rules.award_rules import SubjectKind
 from suyton.domain.units.organisation import UnitHistories
 
@@ -56,7 +56,7 @@ def verify_recorded_honour(case: Nomination, fact: RecordedFact | None, *, was_c
     expected_fact = derive_expected_honour(case, fact, was_cancelled=was_cancelled)
     if expected_fact != fact:
         detail = f"its honour on the record is {_describe_honour_fact(fact)}, and should be {_describe_honour_fact(expected_fact)}"
-        yield Violation(Invariant.ONE_SOURCE, case.chain, detail, remedies.REPAIR_DATA)
+        yield Violation(Invariant.ONE_SOURCE, case.chain, detail, repair_instructions.REPAIR_DATA)
 
 
 def _describe_honour_fact(fact: RecordedFact | None) -> str:
@@ -124,10 +124,10 @@ def _may_have_renamed_record(case: Nomination, since: datetime) -> bool:
 
 def verify_subject_has_expected_name(subject: Subject, expected_name: str) -> Iterator[Violation]:
     if not expected_name:
-        yield Violation(Invariant.ONE_SOURCE, subject.chain, "it has no name", remedies.REVIEW)
+        yield Violation(Invariant.ONE_SOURCE, subject.chain, "it has no name", repair_instructions.REVIEW)
     elif subject.name != expected_name:
         detail = "its name is not the one that its cases and their corrections give"
-        yield Violation(Invariant.ONE_SOURCE, subject.chain, detail, remedies.REPAIR_DATA)
+        yield Violation(Invariant.ONE_SOURCE, subject.chain, detail, repair_instructions.REPAIR_DATA)
 
 
 def verify_nominee_name_on_record(case: Nomination, record_names: RecordNames) -> Iterator[Violation]:
@@ -135,7 +135,7 @@ def verify_nominee_name_on_record(case: Nomination, record_names: RecordNames) -
     is_open_or_awarded = not case.is_closed or case.stage is NominationStage.AWARDED
     if is_open_or_awarded and record_names.is_complete and not record_names.includes_similar_name(case.subject_name):
         detail = "it names another person than its record does"
-        yield Violation(Invariant.ONE_SOURCE, case.chain, detail, remedies.REVIEW)
+        yield Violation(Invariant.ONE_SOURCE, case.chain, detail, repair_instructions.REVIEW)
 
 
 def verify_nominee_kind_on_record(case: Nomination, kind: SubjectKind) -> Iterator[Violation]:
@@ -143,7 +143,7 @@ def verify_nominee_kind_on_record(case: Nomination, kind: SubjectKind) -> Iterat
     is_open_or_awarded = not case.is_closed or case.stage is NominationStage.AWARDED
     if is_open_or_awarded and not can_subject_be_both_kinds(kind, case.subject_kind):
         detail = f"its nominee is of the kind {case.subject_kind}, but its record of the kind {kind}"
-        yield Violation(Invariant.ONE_SOURCE, case.chain, detail, remedies.REVIEW)
+        yield Violation(Invariant.ONE_SOURCE, case.chain, detail, repair_instructions.REVIEW)
 
 
 def verify_collective_is_not_its_unit(
@@ -158,7 +158,7 @@ def verify_collective_is_not_its_unit(
     names = [name for unit in (units.get_history(case.record_unit_id), *merged_units) for name in unit.all_names]
     if is_name_of_unit(case.subject_name, names, province_name):
         detail = "its nominee is recorded as a collective within a unit, but is that unit itself, or one merged into it"
-        yield Violation(Invariant.ONE_SOURCE, case.chain, detail, remedies.REVIEW)
+        yield Violation(Invariant.ONE_SOURCE, case.chain, detail, repair_instructions.REVIEW)
 
 
 def verify_grants_use_new_name(
@@ -183,4 +183,4 @@ def verify_grants_use_new_name(
         is_awarded_later = case.stage is NominationStage.AWARDED and case.decision_id in later_decision_ids
         if is_awarded_later and case.subject_name == old_name:
             detail = "it was awarded under a name that had been corrected before"
-            yield Violation(Invariant.ONE_SOURCE, case.chain, detail, remedies.REVIEW)
+            yield Violation(Invariant.ONE_SOURCE, case.chain, detail, repair_instructions.REVIEW)

@@ -3,13 +3,13 @@
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from datetime import datetime
 
-from suyton.domain.authority import Appointment
 from suyton.domain.ballot.ballot import LineResult, Tally
 from suyton.domain.ballot.paper_count import PaperCounts, list_confirmed_counts
-from suyton.domain.consistency import remedies
+from suyton.domain.consistency import repair_instructions
 from suyton.domain.consistency.nominations import SentNotice
 from suyton.domain.invariants import Invariant, Violation
 from suyton.domain.nomination.state import Nomination
+from suyton.domain.roles_and_permissions import Appointment
 from suyton.domain.round.state import BlocRound
 from suyton.domain.round.top_rank_awards import lacks_required_lead
 from suyton.domain.rules.rulebook import Rulebook
@@ -26,7 +26,7 @@ def verify_votes_within_electorate(chain: str, tally: Tally | None, member_count
         electorate = max(member_count, tally.get_electorate(candidate_tally) if tally else 0)
         if vote_count > electorate:
             detail = f"{candidate_tally.nomination_id} has {vote_count} votes of {electorate} voters"
-            yield Violation(Invariant.ONE_VOICE, chain, detail, remedies.REVIEW)
+            yield Violation(Invariant.ONE_VOICE, chain, detail, repair_instructions.REVIEW)
 
 
 def verify_winners_endorsed(tally: Tally | None, unendorsed_ids: Collection[str]) -> Iterator[Violation]:
@@ -34,7 +34,7 @@ def verify_winners_endorsed(tally: Tally | None, unendorsed_ids: Collection[str]
         if candidate_tally.result is LineResult.CARRIED and candidate_tally.nomination_id in unendorsed_ids:
             detail = "it won the ballot of its bloc, but ended as not endorsed"
             yield Violation(
-                Invariant.ONE_SOURCE, f"nomination:{candidate_tally.nomination_id}", detail, remedies.REVIEW
+                Invariant.ONE_SOURCE, f"nomination:{candidate_tally.nomination_id}", detail, repair_instructions.REVIEW
             )
 
 
@@ -44,7 +44,7 @@ def verify_leaders_awarded(
     for case in awarded_cases:
         if lacks_required_lead(case, round_, rulebook):
             detail = f"it has the award {case.award_id}, but its unit does not lead {round_.chain}"
-            yield Violation(Invariant.ONLY_LEADERS, case.chain, detail, remedies.REVIEW)
+            yield Violation(Invariant.ONLY_LEADERS, case.chain, detail, repair_instructions.REVIEW)
 
 
 def verify_paper_counts_confirmed(chain: str, tally: Tally | None, paper_counts: PaperCounts) -> Iterator[Violation]:
@@ -55,7 +55,7 @@ def verify_paper_counts_confirmed(chain: str, tally: Tally | None, paper_counts:
     for paper_count in paper_counts:
         if paper_count.ballot_id in counted_ballot_ids and paper_count.confirmed_by in {"", paper_count.entered_by}:
             detail = f"no second account confirmed the count {paper_count.ballot_id}, which was entered from paper"
-            yield Violation(Invariant.TWO_ACCOUNTS, chain, detail, remedies.REVIEW)
+            yield Violation(Invariant.TWO_ACCOUNTS, chain, detail, repair_instructions.REVIEW)
 
 
 def verify_no_double_votes(
@@ -78,7 +78,7 @@ def verify_no_double_votes(
         }
         if double_voter_ids:
             detail = f"{len(double_voter_ids)} voted on {item_vote.nomination_id} both by paper and in writing"
-            yield Violation(Invariant.ONE_VOICE, sitting.chain, detail, remedies.REVIEW)
+            yield Violation(Invariant.ONE_VOICE, sitting.chain, detail, repair_instructions.REVIEW)
 
 
 def verify_voters_were_members(
@@ -105,7 +105,7 @@ def verify_voters_were_members(
     former_member_ids -= {stand_in.account_id for stand_in in sitting.stand_ins}
     if former_member_ids:
         detail = f"{len(former_member_ids)} of those who attended or answered in writing had left the council"
-        yield Violation(Invariant.ONE_VOICE, sitting.chain, detail, remedies.REVIEW)
+        yield Violation(Invariant.ONE_VOICE, sitting.chain, detail, repair_instructions.REVIEW)
 
 
 def _had_left_council(appointments: Collection[Appointment], at: datetime) -> bool:
@@ -121,4 +121,4 @@ def verify_cancellation_notified(
     is_notified = any(notice.code in _CANCELLATION_NOTICES and notice.at >= sitting.stage_since for notice in notices)
     if sitting.stage is SittingStage.CANCELLED and sitting.meets_at > now and not is_notified:
         detail = "its members were not notified that it is cancelled"
-        yield Violation(Invariant.OUTCOME_ANNOUNCED, sitting.chain, detail, remedies.REPAIR_DATA)
+        yield Violation(Invariant.OUTCOME_ANNOUNCED, sitting.chain, detail, repair_instructions.REPAIR_DATA)

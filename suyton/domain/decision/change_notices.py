@@ -2,11 +2,11 @@
 
 from collections.abc import Iterator
 
-from suyton.domain.authority import Role
 from suyton.domain.decision.procedure import ENDED_EARLY_STAGES, DecisionStage
 from suyton.domain.decision.state import Decision
 from suyton.domain.notices import Addressee, Notice, announce
 from suyton.domain.procedure import Step
+from suyton.domain.roles_and_permissions import Role
 
 
 def announce_decision(before: Decision, step: Step[Decision]) -> Iterator[Notice]:

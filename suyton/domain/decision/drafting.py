@@ -15,7 +15,7 @@ from suyton.domain.decision.state import (
     Recipient,
     require_permission,
 )
-from suyton.domain.nomination.list_acts import check_all_at_stage
+from suyton.domain.nomination.acts_from_other_cases import check_all_at_stage
 from suyton.domain.nomination.procedure import CANCELLED_STAGES, NominationStage
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.procedure import Act, Step, build_case_step

@@ -10,15 +10,15 @@ from dataclasses import replace
 from datetime import datetime
 
 from suyton.domain import errors
-from suyton.domain.calendar import HANOI, format_official_date, to_local_date
 from suyton.domain.decision.corrections import apply_corrected_details, apply_later_decisions
 from suyton.domain.decision.issuing import get_decision_date, with_calculated_prizes, with_recipients
 from suyton.domain.decision.namesakes import with_namesake_positions
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.state import NO_CORRECTIONS, Decision, DecisionKind, Recipient
-from suyton.domain.nomination.recipient_line import RecipientLine
+from suyton.domain.nomination.printed_recipient_line import RecipientLine
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.working_days import HANOI, format_official_date, to_local_date
 
 _DAY_IN_WORDS = r" ngày \d+ tháng \d+ năm \d+"
 

@@ -14,8 +14,6 @@ from enum import StrEnum
 from math import ceil
 
 from suyton.domain import errors
-from suyton.domain.authority import Actor, Assignment, Role
-from suyton.domain.calendar import end_of_day, to_local_date
 from suyton.domain.decision.namesakes import Namesake, describe_namesake, find_namesake_positions
 from suyton.domain.decision.procedure import DecisionAct, DecisionStage
 from suyton.domain.decision.state import (
@@ -28,8 +26,10 @@ from suyton.domain.decision.state import (
 )
 from suyton.domain.documents import DocumentReference
 from suyton.domain.procedure import Act, Step, build_case_step
+from suyton.domain.roles_and_permissions import Actor, Assignment, Role
 from suyton.domain.rules.award_rules import AwardCategory, BaseWage, Prize, SubjectKind
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
+from suyton.domain.working_days import end_of_day, to_local_date
 
 
 def get_decision_date(decision: Decision) -> date:

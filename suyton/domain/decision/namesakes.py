@@ -5,7 +5,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 
 from suyton.domain.decision.state import Recipient
-from suyton.domain.names import canonicalize_name, strip_namesake_suffix
+from suyton.domain.name_matching import canonicalize_name, strip_namesake_suffix
 from suyton.domain.rules.award_rules import SubjectKind
 
 

@@ -3,14 +3,14 @@
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
+from suyton.domain.case_messages import ListChange, Signals
 from suyton.domain.decision.corrections import correct_recipient
 from suyton.domain.decision.issuing import get_decision_date
 from suyton.domain.decision.procedure import DecisionAct, DecisionStage
 from suyton.domain.decision.state import Decision, DecisionKind, Recipient
-from suyton.domain.nomination.incidents import DRAFT_RETURNED, DRAFT_TAKEN_BACK, LEFT_DRAFT, Outcome
-from suyton.domain.nomination.list_acts import AddressedAct, ListAct
+from suyton.domain.nomination.acts_from_other_cases import AddressedAct, ListAct
+from suyton.domain.nomination.outcomes_and_incidents import DRAFT_RETURNED, DRAFT_TAKEN_BACK, LEFT_DRAFT, Outcome
 from suyton.domain.nomination.procedure import NominationAct
-from suyton.domain.signals import ListChange, Signals
 
 ACT_ON_ISSUE = {
     DecisionKind.GRANT: NominationAct.AWARD,

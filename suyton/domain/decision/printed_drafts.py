@@ -13,8 +13,6 @@ from enum import StrEnum
 from unicodedata import normalize
 
 from suyton.domain import errors
-from suyton.domain.authority import Assignment
-from suyton.domain.calendar import to_local_date
 from suyton.domain.decision.issuing import (
     LOOKUP_CODE_LENGTH,
     deduct_prize_already_paid,
@@ -25,6 +23,8 @@ from suyton.domain.decision.procedure import PROCEDURE, DecisionAct
 from suyton.domain.decision.state import Decision
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.state import Nomination
+from suyton.domain.roles_and_permissions import Assignment
+from suyton.domain.working_days import to_local_date
 
 MAX_CHANGES_LISTED = 10
 """An error message lists this many differences and only counts the others."""

@@ -7,9 +7,9 @@ or annulled, are internal.
 from dataclasses import replace
 
 from suyton.domain.audit import SealedEntry
+from suyton.domain.decision.draft_review import DraftReview
 from suyton.domain.decision.procedure import CLEARED, RENUMBERED
-from suyton.domain.decision.review import DraftReview
-from suyton.domain.decision.signatures import SIGNATURE_TAGS
+from suyton.domain.decision.recorded_signatures import SIGNATURE_TAGS
 from suyton.domain.decision.state import Decision
 
 _TAGS_WITH_PUBLIC_FACTS = frozenset({*SIGNATURE_TAGS, RENUMBERED, "clerk:decision:numbered", "clerk:decision:issued"})

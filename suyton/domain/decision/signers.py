@@ -3,11 +3,11 @@
 from datetime import date, datetime
 
 from suyton.domain import errors
-from suyton.domain.authority import Actor, Assignment, Author, Role
-from suyton.domain.calendar import end_of_day, start_of_day
 from suyton.domain.decision.procedure import OFFICE_ROLES
 from suyton.domain.decision.state import Decision, Signer
+from suyton.domain.roles_and_permissions import Actor, Assignment, Author, Role
 from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.working_days import end_of_day, start_of_day
 
 
 def get_current_signer(actor: Actor, province_id: str, at: datetime) -> Signer:

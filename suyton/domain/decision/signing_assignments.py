@@ -12,12 +12,12 @@ from enum import StrEnum
 from typing import Annotated
 
 from suyton.domain import errors
-from suyton.domain.authority import Actor, Assignment, PaperAssignment, Role
-from suyton.domain.calendar import check_deadline_in_future, to_local_date
-from suyton.domain.endpoint import Endpoint
+from suyton.domain.endpoint_declaration import Endpoint
 from suyton.domain.exception_kinds import ON_PAPER, USUAL
 from suyton.domain.procedure import Act, Permit, Procedure, Scopes, Step, build_audit_entry, define_transition
 from suyton.domain.request import BaseRequest, File, Files, Id, Line, LookedUp, Reason
+from suyton.domain.roles_and_permissions import Actor, Assignment, PaperAssignment, Role
+from suyton.domain.working_days import check_deadline_in_future, to_local_date
 
 
 class AssignmentStage(StrEnum):

@@ -11,19 +11,19 @@ from typing import Literal
 
 from suyton.domain import errors
 from suyton.domain.audit import HASHED_IF_SET
-from suyton.domain.authority import Role
+from suyton.domain.decision.draft_review import DraftReview, ReviewStep
 from suyton.domain.decision.procedure import (
     PROCEDURE,
     DecisionAct,
     DecisionStage,
 )
-from suyton.domain.decision.review import DraftReview, ReviewStep
 from suyton.domain.documents import DocumentReference
-from suyton.domain.nomination.incidents import CancellationGround
 from suyton.domain.nomination.nominee_details import Particulars
-from suyton.domain.nomination.recipient_line import RecipientLine, build_recipient_line
+from suyton.domain.nomination.outcomes_and_incidents import CancellationGround
+from suyton.domain.nomination.printed_recipient_line import RecipientLine, build_recipient_line
 from suyton.domain.procedure import Act, Permit, Scopes
 from suyton.domain.request import Line
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.rules.award_rules import SubjectKind
 
 

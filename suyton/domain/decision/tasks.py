@@ -4,10 +4,10 @@ from collections.abc import Collection
 from dataclasses import replace
 from enum import StrEnum
 
-from suyton.domain.authority import Author, Role
 from suyton.domain.decision.procedure import STAGES_AWAITING_SEAL, DecisionAct, DecisionStage
 from suyton.domain.decision.signing_mode import AllowedSigningMethods
 from suyton.domain.decision.state import AnnulmentRequest, Decision
+from suyton.domain.roles_and_permissions import Author, Role
 from suyton.domain.task import Task
 
 

@@ -5,9 +5,9 @@ from datetime import date
 
 from suyton.domain.audit import CORRECTED_SCORES_FACT, Entry
 from suyton.domain.ballot.ballot import Candidate, Voter
-from suyton.domain.decision.briefing import LEFT_DRAFT_TAGS, IrregularityKind, UnusualFact
 from suyton.domain.decision.procedure import RECIPIENT_STRUCK, SENT_BACK
-from suyton.domain.names import may_be_same_name, strip_namesake_suffix
+from suyton.domain.decision.signer_briefing import LEFT_DRAFT_TAGS, IrregularityKind, UnusualFact
+from suyton.domain.name_matching import may_be_same_name, strip_namesake_suffix
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.round.procedure import SCORES_CORRECTED, TIE_BROKEN
 from suyton.domain.rules.award_rules import SubjectKind

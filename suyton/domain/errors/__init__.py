@@ -13,7 +13,6 @@ Each module holds the errors of one subject. Import them from this package.
 from suyton.domain.errors.allowances import *
 from suyton.domain.errors.ballots import *
 from suyton.domain.errors.base import *
-from suyton.domain.errors.casework import *
 from suyton.domain.errors.decisions import *
 from suyton.domain.errors.documents import *
 from suyton.domain.errors.exemplars import *
@@ -21,6 +20,7 @@ from suyton.domain.errors.files import *
 from suyton.domain.errors.general import *
 from suyton.domain.errors.imports import *
 from suyton.domain.errors.nominations import *
+from suyton.domain.errors.officer_assignment import *
 from suyton.domain.errors.people import *
 from suyton.domain.errors.records import *
 from suyton.domain.errors.rules import *

@@ -10,7 +10,6 @@ from dataclasses import dataclass, field
 from datetime import date, datetime
 
 from suyton.domain import errors
-from suyton.domain.calendar import to_local_date
 from suyton.domain.decision.state import Recipient
 from suyton.domain.final_check.duplicate_awards import (
     RESERVED,
@@ -23,14 +22,14 @@ from suyton.domain.final_check.duplicate_awards import (
 )
 from suyton.domain.final_check.namesakes import NamesakeEvidence, judge_namesake
 from suyton.domain.final_check.warnings import build_warning_finding, list_holds_and_measures, list_related_awards
-from suyton.domain.movement.matching import check_movement_not_escaped
+from suyton.domain.movement.name_evasion_checks import check_movement_not_escaped
 from suyton.domain.movement.state import Movement
 from suyton.domain.nomination import appraisal
+from suyton.domain.nomination.achievement_reservations import build_already_used_error
 from suyton.domain.nomination.allowance_use import AllowanceUse, check_within_allowances
 from suyton.domain.nomination.appraisal import Evidence
 from suyton.domain.nomination.candidature import has_merit_year_just_begun
-from suyton.domain.nomination.incidents import AgencyAnswer
-from suyton.domain.nomination.reservations import build_already_used_error
+from suyton.domain.nomination.outcomes_and_incidents import AgencyAnswer
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.record.claim_facts import is_discipline_in_year
 from suyton.domain.record.fact_acts import RecordedFact, Subject
@@ -38,6 +37,7 @@ from suyton.domain.record.linked_records import LinkedRecords
 from suyton.domain.record.record import Answer, Finding, SubjectRecord
 from suyton.domain.rules.award_rules import GeneralRuleId, Measure
 from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.working_days import to_local_date
 
 
 @dataclass(frozen=True)

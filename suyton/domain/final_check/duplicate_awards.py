@@ -6,10 +6,10 @@ from datetime import date
 from enum import IntEnum, StrEnum
 
 from suyton.domain.movement.state import Movement
-from suyton.domain.nomination.reservations import Reservation, list_reserved_achievements
+from suyton.domain.nomination.achievement_reservations import Reservation, list_reserved_achievements
 from suyton.domain.nomination.state import Nomination
-from suyton.domain.record.award_names import resolve_imported_award_ids
-from suyton.domain.record.periods import AchievementPeriod
+from suyton.domain.record.achievement_periods import AchievementPeriod
+from suyton.domain.record.imported_award_names import resolve_imported_award_ids
 from suyton.domain.record.record import Honour, SubjectRecord
 from suyton.domain.rules.award_rules import AwardCategory, CommendationKind
 from suyton.domain.rules.rulebook import Rulebook

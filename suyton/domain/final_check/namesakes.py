@@ -20,8 +20,8 @@ from suyton.domain.final_check.warnings import (
     reveals_discipline,
 )
 from suyton.domain.nomination import appraisal
+from suyton.domain.nomination.achievement_reservations import RELEASING_STAGES
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.domain.nomination.reservations import RELEASING_STAGES
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.record.fact_acts import RecordedFact
 from suyton.domain.record.identity import Resemblance

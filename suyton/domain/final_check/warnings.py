@@ -4,18 +4,18 @@ import re
 from collections.abc import Iterable, Iterator
 from datetime import date, datetime
 
-from suyton.domain.calendar import to_local_date
-from suyton.domain.names import fold_for_search, slugify_name
-from suyton.domain.nomination.incidents import Outcome
+from suyton.domain.name_matching import fold_for_search, slugify_name
+from suyton.domain.nomination.achievement_reservations import RELEASING_STAGES
+from suyton.domain.nomination.outcomes_and_incidents import Outcome
 from suyton.domain.nomination.procedure import CANCELLED_STAGES
-from suyton.domain.nomination.reservations import RELEASING_STAGES
 from suyton.domain.nomination.state import Nomination
-from suyton.domain.record.award_names import resolve_imported_award_ids
 from suyton.domain.record.claim_facts import is_discipline_in_year
 from suyton.domain.record.fact_acts import FactStanding, RecordedFact
+from suyton.domain.record.imported_award_names import resolve_imported_award_ids
 from suyton.domain.record.record import Answer, Discipline, Finding, Honour, RecordedHold, SubjectRecord
 from suyton.domain.rules.award_rules import CommendationKind, GeneralRuleId, Measure
 from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.working_days import to_local_date
 
 
 def build_warning_finding(code: str, **params: str) -> Finding:

@@ -7,18 +7,18 @@ from typing import Literal
 
 from suyton.domain import errors
 from suyton.domain.audit import HASHED_IF_SET
-from suyton.domain.authority import Role
-from suyton.domain.calendar import move_off_day_of_rest
-from suyton.domain.endpoint import Endpoint, example_file
+from suyton.domain.endpoint_declaration import Endpoint, example_file
 from suyton.domain.movement.procedure import PROCEDURE, MovementStage
 from suyton.domain.movement.state import Movement, MovementHonour, MovementResult
-from suyton.domain.names import slugify_name
+from suyton.domain.name_matching import slugify_name
 from suyton.domain.procedure import Act, Change, Scopes, drop_empty_values
 from suyton.domain.request import Files, Reason, Request, Text
-from suyton.domain.round.plan import Registration
+from suyton.domain.roles_and_permissions import Role
+from suyton.domain.round.plan_and_targets import Registration
 from suyton.domain.rules.allowance import Allowance, AllowanceScope, AllowanceTerms, check_allowance
 from suyton.domain.rules.award_rules import CommendationKind, SubjectKind
 from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.working_days import move_off_day_of_rest
 
 
 class OnMovement(Request[Movement]):

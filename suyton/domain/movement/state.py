@@ -12,7 +12,7 @@ from datetime import date, datetime
 from suyton.domain import errors
 from suyton.domain.documents import DocumentReference
 from suyton.domain.movement.procedure import MovementStage
-from suyton.domain.round.plan import Registration
+from suyton.domain.round.plan_and_targets import Registration
 from suyton.domain.rules.allowance import Allowance
 
 

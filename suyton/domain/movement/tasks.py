@@ -4,11 +4,11 @@ from collections.abc import Container, Iterator
 from datetime import datetime
 from functools import partial
 
-from suyton.domain.authority import Role
-from suyton.domain.calendar import CLOSE_OF_BUSINESS, HANOI
 from suyton.domain.movement.procedure import MovementAct, MovementStage
 from suyton.domain.movement.state import Movement
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.task import Task
+from suyton.domain.working_days import CLOSE_OF_BUSINESS, HANOI
 
 NOMINATE_TASK = "nominate_for_movement"
 """The task of a unit that the review has named for an award: to send its dossier."""

@@ -12,11 +12,10 @@ from datetime import date, datetime, timedelta
 
 from suyton.domain import errors
 from suyton.domain.audit import RESTORED_NAME_FACT
-from suyton.domain.calendar import to_local_date
-from suyton.domain.names import is_same_name
-from suyton.domain.nomination.incidents import Outcome, RefusalGround
+from suyton.domain.name_matching import is_same_name
+from suyton.domain.nomination.achievement_reservations import RESERVING_STAGES
+from suyton.domain.nomination.outcomes_and_incidents import Outcome, RefusalGround
 from suyton.domain.nomination.procedure import CANCELLED_STAGES, NominationAct, NominationStage, list_audit_tags
-from suyton.domain.nomination.reservations import RESERVING_STAGES
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.procedure import Act, Step
 from suyton.domain.record import fact_acts
@@ -27,6 +26,7 @@ from suyton.domain.record.record import NAMESAKE, Answer, Claim, Finding, Honour
 from suyton.domain.rules.award_rules import CommendationKind, GeneralRuleId, Measure
 from suyton.domain.rules.policies import Unproven
 from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.working_days import to_local_date
 
 PASSED_STAGES = RESERVING_STAGES | {NominationStage.NOT_RECOMMENDED, NominationStage.NOT_GRANTED}
 """The stages in which a case's appraisal stands. A later body's no leaves it standing; a cancelled award does not."""

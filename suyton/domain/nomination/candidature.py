@@ -6,15 +6,14 @@ from datetime import date
 
 from suyton.domain import errors
 from suyton.domain.audit import HASHED_IF_SET, map_hashed_fields
-from suyton.domain.calendar import to_local_date
 from suyton.domain.citation_text import check_merit_length, normalize_merit
 from suyton.domain.hashing import MAX_TEMPORAL_ID_BYTES, shorten_id
-from suyton.domain.names import slugify_name
-from suyton.domain.nomination.incidents import Outcome
+from suyton.domain.name_matching import slugify_name
 from suyton.domain.nomination.nominee_details import Particulars
+from suyton.domain.nomination.outcomes_and_incidents import Outcome
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.state import Nomination, build_nomination_id
-from suyton.domain.record.periods import AchievementPeriod
+from suyton.domain.record.achievement_periods import AchievementPeriod
 from suyton.domain.rules.allowance import Allowance, AllowanceScope
 from suyton.domain.rules.award_rules import (
     NON_UNIT_SUBJECT_KINDS,
@@ -25,6 +24,7 @@ from suyton.domain.rules.award_rules import (
     is_subject_within_unit,
 )
 from suyton.domain.rules.rulebook import AwardRule
+from suyton.domain.working_days import to_local_date
 
 KINDS_DATED_BY_LAST_DAY = frozenset({CommendationKind.MERIT, CommendationKind.SUDDEN, CommendationKind.MOVEMENT})
 """The other kinds reward a career, which may also count in the year of its proposal."""

@@ -2,13 +2,13 @@
 
 from collections.abc import Iterator
 
-from suyton.domain.authority import Role
-from suyton.domain.nomination.incidents import SPELLING_TAGS
 from suyton.domain.nomination.notices import build_notification_facts
+from suyton.domain.nomination.outcomes_and_incidents import SPELLING_TAGS
 from suyton.domain.nomination.procedure import NominationAct, list_audit_tags
 from suyton.domain.nomination.state import Nomination, build_role_scopes
 from suyton.domain.notices import Addressee, Notice, announce
 from suyton.domain.procedure import Step
+from suyton.domain.roles_and_permissions import Role
 
 
 def announce_to_agencies(before: Nomination, step: Step[Nomination]) -> Iterator[Notice]:

@@ -4,7 +4,7 @@ from dataclasses import dataclass
 
 from suyton.domain.documents import DocumentKind
 from suyton.domain.hashing import hash_text
-from suyton.domain.names import fold_for_search
+from suyton.domain.name_matching import fold_for_search
 from suyton.domain.nomination.state import Nomination
 
 MIN_SUMMARY_WORDS = 20

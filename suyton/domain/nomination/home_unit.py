@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from suyton.domain.errors import HomeUnitMustPropose
-from suyton.domain.names import KnownNames, canonicalize_name
+from suyton.domain.name_matching import KnownNames, canonicalize_name
 from suyton.domain.nomination.candidature import Candidature
 from suyton.domain.record.identity import find_name_prefix, is_bare_section, strip_collective_words
 from suyton.domain.rules.award_rules import NON_UNIT_SUBJECT_KINDS, Station

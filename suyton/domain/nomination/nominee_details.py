@@ -14,7 +14,7 @@ from suyton.domain.errors import (
     PrintedDetailsOutdated,
     StateOrderUnknown,
 )
-from suyton.domain.names import format_commune_place, slugify_name, strip_honorific
+from suyton.domain.name_matching import format_commune_place, slugify_name, strip_honorific
 from suyton.domain.rules.award_rules import Measure, SubjectKind
 from suyton.domain.rules.rulebook import AwardRule
 

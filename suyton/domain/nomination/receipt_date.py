@@ -6,13 +6,13 @@ from datetime import date, datetime
 
 from suyton.domain import errors
 from suyton.domain.audit import Entry
-from suyton.domain.calendar import start_of_day, to_local_date
-from suyton.domain.nomination.incidents import Outcome
-from suyton.domain.nomination.list_acts import build_appraisal_publication, find_dossier_lateness
+from suyton.domain.nomination.acts_from_other_cases import build_appraisal_publication, find_dossier_lateness
+from suyton.domain.nomination.outcomes_and_incidents import Outcome
 from suyton.domain.nomination.procedure import NominationAct, NominationStage, list_audit_tags
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.rules.award_rules import Measure, Station, is_subject_within_unit
 from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.working_days import start_of_day, to_local_date
 
 LIMIT_FROM_FACT = "limit_from"
 """In every entry of a day of receipt, except those of version 1.1.0."""

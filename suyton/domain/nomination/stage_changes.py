@@ -6,7 +6,7 @@ Each field says in its annotation to which stages it belongs, and each `Part` in
 from dataclasses import replace
 from datetime import datetime
 
-from suyton.domain.nomination.opinions import advance_opinions
+from suyton.domain.nomination.opinions_and_objections import advance_opinions
 from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.nomination.state import Clock, Nomination
 from suyton.domain.nomination.time_limits import pause_clock, resume_clock, start_stage_clock

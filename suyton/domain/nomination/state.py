@@ -11,7 +11,6 @@ from functools import cache
 from itertools import pairwise
 from typing import Annotated, get_args, get_origin, get_type_hints
 
-from suyton.domain.authority import Role, build_bloc_year_scope
 from suyton.domain.documents import DocumentReference
 from suyton.domain.nomination.field_annotations import (
     AUDITED_PROGRESS_FIELD,
@@ -31,7 +30,8 @@ from suyton.domain.nomination.field_annotations import (
     map_field_disclosures,
     reset_undisclosed_fields,
 )
-from suyton.domain.nomination.incidents import (
+from suyton.domain.nomination.nominee_details import Particulars
+from suyton.domain.nomination.outcomes_and_incidents import (
     AgencyAnswer,
     AllowanceReason,
     Complaint,
@@ -45,7 +45,7 @@ from suyton.domain.nomination.incidents import (
     Recovery,
     SpellingCorrection,
 )
-from suyton.domain.nomination.nominee_details import Particulars
+from suyton.domain.nomination.printed_recipient_line import RecipientLine, build_recipient_line, is_outside_entrepreneur
 from suyton.domain.nomination.procedure import (
     CANCELLED_STAGES,
     CLOSED_STAGES,
@@ -56,9 +56,9 @@ from suyton.domain.nomination.procedure import (
     NominationStage,
 )
 from suyton.domain.nomination.procedure import NominationAct as NominationAct  # released under this path too
-from suyton.domain.nomination.recipient_line import RecipientLine, build_recipient_line, is_outside_entrepreneur
 from suyton.domain.procedure import Act, LastAct, Scopes
-from suyton.domain.record.periods import AchievementPeriod
+from suyton.domain.record.achievement_periods import AchievementPeriod
+from suyton.domain.roles_and_permissions import Role, build_bloc_year_scope
 from suyton.domain.rules.award_rules import MERIT_ROUTE, CommendationKind, Occupation, Station, SubjectKind, UnitKind
 from suyton.domain.rules.rulebook import Rulebook
 

@@ -10,9 +10,7 @@ from datetime import datetime
 from enum import StrEnum
 
 from suyton.domain.audit import Entry
-from suyton.domain.authority import Role
-from suyton.domain.calendar import CLOSE_OF_BUSINESS, HANOI, find_cut_off_day, to_local_date
-from suyton.domain.nomination.incidents import AgencyAnswer, get_consultation_limit
+from suyton.domain.nomination.outcomes_and_incidents import AgencyAnswer, get_consultation_limit
 from suyton.domain.nomination.procedure import CONTESTABLE_STAGES, NominationStage
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.nomination.time_limits import (
@@ -26,6 +24,7 @@ from suyton.domain.nomination.time_limits import (
 )
 from suyton.domain.record.eligibility import judge_eligibility
 from suyton.domain.record.record import Claim, SubjectRecord, Verdict
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.rules.award_rules import (
     Citation,
     CutOff,
@@ -37,6 +36,7 @@ from suyton.domain.rules.award_rules import (
 )
 from suyton.domain.rules.rulebook import AwardRule, BallotRule, Rulebook
 from suyton.domain.task import Task
+from suyton.domain.working_days import CLOSE_OF_BUSINESS, HANOI, find_cut_off_day, to_local_date
 
 STATIONS_BY_STAGE: dict[NominationStage, frozenset[Station]] = {
     NominationStage.IN_BLOC: frozenset({Station.BLOC}),

@@ -8,19 +8,19 @@ resumes with the working days that were left.
 from dataclasses import dataclass, replace
 from datetime import datetime
 
-from suyton.domain.authority import Role
-from suyton.domain.calendar import (
+from suyton.domain.nomination.outcomes_and_incidents import get_consultation_limit
+from suyton.domain.nomination.procedure import NominationAct, NominationStage
+from suyton.domain.nomination.state import Clock, Nomination
+from suyton.domain.roles_and_permissions import Role
+from suyton.domain.rules.award_rules import Citation, Limit
+from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.task import Task
+from suyton.domain.working_days import (
     count_working_days,
     deadline_in_calendar_days,
     deadline_in_working_days,
     subtract_working_days,
 )
-from suyton.domain.nomination.incidents import get_consultation_limit
-from suyton.domain.nomination.procedure import NominationAct, NominationStage
-from suyton.domain.nomination.state import Clock, Nomination
-from suyton.domain.rules.award_rules import Citation, Limit
-from suyton.domain.rules.rulebook import Rulebook
-from suyton.domain.task import Task
 
 _OPTIONAL_LIMITS_BY_STAGE = {
     NominationStage.AWAITING_COUNCIL: "council_limit_working_days",

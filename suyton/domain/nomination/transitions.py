@@ -4,11 +4,10 @@ from collections.abc import Mapping
 from dataclasses import replace
 
 from suyton.domain import errors
-from suyton.domain.calendar import HANOI
 from suyton.domain.nomination.dossier import ACTS_ADDING_PAPERS, merge_dossier_papers
 from suyton.domain.nomination.field_annotations import reset_undisclosed_fields
-from suyton.domain.nomination.incidents import HoldCause, Outcome
 from suyton.domain.nomination.next_stage import find_stage_after_resubmission, get_next_route_stage
+from suyton.domain.nomination.outcomes_and_incidents import HoldCause, Outcome
 from suyton.domain.nomination.procedure import (
     ACTS_LEAVING_AGENDA,
     CANCELLED_STAGES,
@@ -19,6 +18,7 @@ from suyton.domain.nomination.procedure import (
 )
 from suyton.domain.nomination.state import Nomination, build_role_scopes, is_refused_for_papers
 from suyton.domain.procedure import Act, ApplyEffects, Change, Scopes, Step, build_case_step
+from suyton.domain.working_days import HANOI
 
 
 def apply_nomination_act(

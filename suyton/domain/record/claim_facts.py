@@ -5,7 +5,7 @@ from datetime import date
 from itertools import groupby
 from typing import NamedTuple, Protocol, TypeVar
 
-from suyton.domain.record.periods import AchievementPeriod
+from suyton.domain.record.achievement_periods import AchievementPeriod
 from suyton.domain.record.record import (
     Answer,
     Claim,

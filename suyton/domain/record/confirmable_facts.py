@@ -8,7 +8,6 @@ from dataclasses import dataclass, replace
 from datetime import datetime
 from functools import cached_property
 
-from suyton.domain.calendar import to_local_date
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import FactInvalid
 from suyton.domain.nomination.appraisal import (
@@ -29,9 +28,9 @@ from suyton.domain.record.declared_facts import (
     is_disputed,
     list_unconfirmed_facts,
 )
+from suyton.domain.record.duplicate_facts import build_fact_key
 from suyton.domain.record.eligibility import parse_needed_fact_code
 from suyton.domain.record.fact_acts import FactStanding, RecordedFact
-from suyton.domain.record.fact_copies import build_fact_key
 from suyton.domain.record.record import (
     Answer,
     Attestation,
@@ -49,6 +48,7 @@ from suyton.domain.record.record import (
 )
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.upgrade_effects import map_counted_attestations
+from suyton.domain.working_days import to_local_date
 
 _EXPECTED_VALUES: Mapping[str, str] = {
     FactKind.ATTESTATION: "yes",

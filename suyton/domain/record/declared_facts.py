@@ -4,9 +4,9 @@ from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
 from suyton.domain.documents import DocumentKind, DocumentReference
+from suyton.domain.record.duplicate_facts import build_fact_key
 from suyton.domain.record.eligibility import parse_needed_fact_code
 from suyton.domain.record.fact_acts import FactStanding, RecordedFact, Subject, build_subject_record
-from suyton.domain.record.fact_copies import build_fact_key
 from suyton.domain.record.record import Answer, Attestation, Fact, FactKind, SubjectRecord, Verdict, build_fact_code
 
 SUPPORTING_FACT_KINDS = frozenset(FactKind) - {FactKind.DISCIPLINE, FactKind.HOLD}

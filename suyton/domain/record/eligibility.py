@@ -5,7 +5,6 @@ Pure: equal records, claims and rulebooks give equal verdicts, whatever the orde
 
 from collections.abc import Callable, Iterator
 
-from suyton.domain.record.award_names import resolve_imported_award_ids
 from suyton.domain.record.claim_facts import (
     ANOTHER_ACHIEVEMENT,
     ClaimFacts,
@@ -20,6 +19,7 @@ from suyton.domain.record.claim_facts import (
     reject_as_already_rewarded,
 )
 from suyton.domain.record.condition_measures import MEASURE_JUDGES
+from suyton.domain.record.imported_award_names import resolve_imported_award_ids
 from suyton.domain.record.record import NAMESAKE, Answer, Claim, Finding, SubjectRecord, Verdict
 from suyton.domain.rules.award_rules import Citation, CommendationKind, Condition, GeneralRuleId, Ground
 from suyton.domain.rules.rulebook import AwardRule, Rulebook

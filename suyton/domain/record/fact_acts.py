@@ -10,8 +10,6 @@ from dataclasses import dataclass, field, replace
 from datetime import datetime
 from enum import StrEnum
 
-from suyton.domain.authority import Role
-from suyton.domain.calendar import to_local_date
 from suyton.domain.documents import DocumentReference
 from suyton.domain.exception_kinds import CORRECTION, USUAL
 from suyton.domain.procedure import Act, Permit, Procedure, Scopes, Step, build_audit_entry, define_transition
@@ -32,8 +30,10 @@ from suyton.domain.record.record import (
     get_fact_kind,
     get_fact_year,
 )
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.rules.award_rules import SubjectKind
 from suyton.domain.task import Task
+from suyton.domain.working_days import to_local_date
 
 
 class FactStanding(StrEnum):

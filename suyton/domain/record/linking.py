@@ -11,8 +11,6 @@ from dataclasses import dataclass, replace
 from enum import StrEnum
 from itertools import product
 
-from suyton.domain.authority import Role
-from suyton.domain.calendar import to_local_date
 from suyton.domain.errors import (
     BirthsDiffer,
     ListFact,
@@ -29,6 +27,8 @@ from suyton.domain.record.identity import check_personal_details, do_births_agre
 from suyton.domain.record.linked_records import LinkedRecords, SubjectFile
 from suyton.domain.record.name_check import can_subject_be_both_kinds
 from suyton.domain.record.record import Rating, check_year_in_range
+from suyton.domain.roles_and_permissions import Role
+from suyton.domain.working_days import to_local_date
 
 
 class RecordLinkStatus(StrEnum):

@@ -3,7 +3,7 @@
 from dataclasses import dataclass
 
 from suyton.domain.errors import NameNotOnRecord
-from suyton.domain.names import fold_for_search, is_same_name, strip_namesake_suffix
+from suyton.domain.name_matching import fold_for_search, is_same_name, strip_namesake_suffix
 from suyton.domain.rules.award_rules import NON_UNIT_SUBJECT_KINDS, SubjectKind
 
 

@@ -12,8 +12,8 @@ from enum import StrEnum
 
 from suyton.domain.audit import HASHED_IF_SET
 from suyton.domain.errors import FactInvalid
-from suyton.domain.names import canonicalize_name, slugify_name
-from suyton.domain.record.periods import AchievementPeriod
+from suyton.domain.name_matching import canonicalize_name, slugify_name
+from suyton.domain.record.achievement_periods import AchievementPeriod
 from suyton.domain.rules.award_rules import CommendationKind, Ratio, SubjectKind
 
 

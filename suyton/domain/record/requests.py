@@ -3,7 +3,7 @@
 from typing import Annotated, Any, ClassVar
 
 from suyton.domain import errors
-from suyton.domain.endpoint import Endpoint
+from suyton.domain.endpoint_declaration import Endpoint
 from suyton.domain.procedure import Procedure
 from suyton.domain.record import fact_acts, linking
 from suyton.domain.record.record import Fact

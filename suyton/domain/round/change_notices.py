@@ -5,14 +5,14 @@ from dataclasses import replace
 from datetime import datetime
 
 from suyton.domain.audit import CORRECTED_SCORES_FACT, UNRANKED_FACT
-from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import Candidate
 from suyton.domain.ballot.paper_count import REPLACED_COUNT_FACT
 from suyton.domain.notices import Addressee, Notice, announce, choose_vote_notice_code
 from suyton.domain.procedure import Step
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.round.paper_count_effects import FORMER_WINNERS_FACT
 from suyton.domain.round.procedure import MEMBERS_CHANGED, SCORES_CORRECTED, RoundStage
-from suyton.domain.round.quota_places import list_candidate_results, list_tie_losers_by_old_scores
+from suyton.domain.round.result_explanations import list_candidate_results, list_tie_losers_by_old_scores
 from suyton.domain.round.score_table import ScoreLine
 from suyton.domain.round.state import BlocRound, build_role_scopes, list_awaited_winners
 

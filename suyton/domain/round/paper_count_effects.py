@@ -9,9 +9,8 @@ from suyton.domain.ballot import paper_count
 from suyton.domain.ballot.ballot import Candidate, LineResult, Tally, TallyLine
 from suyton.domain.ballot.paper_count import PaperCount
 from suyton.domain.ballot.ties import TieSettledByScores, list_ties_settled_by_scores
-from suyton.domain.calendar import CLOSE_OF_BUSINESS, HANOI, find_cut_off_day
-from suyton.domain.nomination.incidents import Outcome
-from suyton.domain.nomination.list_acts import build_ballot_candidate
+from suyton.domain.nomination.acts_from_other_cases import build_ballot_candidate
+from suyton.domain.nomination.outcomes_and_incidents import Outcome
 from suyton.domain.nomination.procedure import STAGES_PAST_APPRAISAL, NominationAct, NominationStage, is_allowed_at
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.nomination.time_limits import start_stage_clock
@@ -21,6 +20,7 @@ from suyton.domain.round.ballot import build_bloc_ballot, list_rows_entered_agai
 from suyton.domain.round.state import AwaitedDossier, BlocRound, list_awaited_winners
 from suyton.domain.rules.award_rules import CommendationKind
 from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.working_days import CLOSE_OF_BUSINESS, HANOI, find_cut_off_day
 
 FORMER_WINNERS_FACT = "former_winners"
 """Key in the audit entry of a replacement: the ids of those who had won only by the wrong count."""

@@ -12,10 +12,10 @@ from decimal import Decimal
 
 from suyton.domain import errors
 from suyton.domain.audit import ABOVE_CHECK_FACT, CORRECTED_SCORES_FACT, UNRANKED_FACT
-from suyton.domain.authority import Actor, Role
 from suyton.domain.procedure import Change, drop_empty_values
+from suyton.domain.roles_and_permissions import Actor, Role
 from suyton.domain.round import score_table
-from suyton.domain.round.parent_units import limit_actor_to_round
+from suyton.domain.round.parent_unit_limits import limit_actor_to_round
 from suyton.domain.round.procedure import RoundAct
 from suyton.domain.round.score_table import (
     ZERO,

@@ -10,7 +10,6 @@ from dataclasses import dataclass, replace
 from datetime import date, datetime
 from enum import StrEnum
 
-from suyton.domain.authority import Role, build_bloc_year_scope
 from suyton.domain.ballot import ties
 from suyton.domain.ballot.ballot import Candidate, LineResult, Meeting, Tally, Withdrawal
 from suyton.domain.ballot.paper_count import (
@@ -18,18 +17,19 @@ from suyton.domain.ballot.paper_count import (
     find_pending_count,
 )
 from suyton.domain.ballot.ties import SecondBallot, needs_second_ballot
-from suyton.domain.calendar import to_local_date
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import NotAMember, WrongStage
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.procedure import Act, LastAct, Permit, Scopes
+from suyton.domain.roles_and_permissions import Role, build_bloc_year_scope
 from suyton.domain.round import score_table
-from suyton.domain.round.plan import Plan
+from suyton.domain.round.plan_and_targets import Plan
 from suyton.domain.round.procedure import PROCEDURE, RoundAct, RoundStage
 from suyton.domain.round.score_table import ScoreLine, ScoreTable
 from suyton.domain.rules.rulebook import AwardRule, BallotRule, CandidateRule, Rulebook
 from suyton.domain.units.organisation import UnitEnding, UnitHistories
+from suyton.domain.working_days import to_local_date
 
 
 class BallotKind(StrEnum):

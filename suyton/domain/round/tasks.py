@@ -5,9 +5,9 @@ from dataclasses import replace
 from datetime import datetime
 from enum import StrEnum
 
-from suyton.domain.authority import Role, build_bloc_year_scope
 from suyton.domain.ballot.paper_count import list_confirmation_tasks
 from suyton.domain.nomination.procedure import NominationAct
+from suyton.domain.roles_and_permissions import Role, build_bloc_year_scope
 from suyton.domain.round.procedure import RoundAct, RoundStage
 from suyton.domain.round.state import BlocRound, build_role_scopes, list_awaited_winners
 from suyton.domain.task import Task

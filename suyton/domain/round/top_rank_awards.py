@@ -5,16 +5,16 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import replace
 from datetime import date, datetime
 
-from suyton.domain.authority import BLOC_ROLES, Actor, Role
 from suyton.domain.ballot.ballot import Candidate, Withdrawal
 from suyton.domain.errors import NotAuthorised, ScoresSettled
-from suyton.domain.nomination.incidents import Outcome
-from suyton.domain.nomination.list_acts import build_ballot_candidate
+from suyton.domain.nomination.acts_from_other_cases import build_ballot_candidate
+from suyton.domain.nomination.outcomes_and_incidents import Outcome
 from suyton.domain.nomination.procedure import GRANTED_STAGES, NominationStage
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.nomination.time_limits import start_stage_clock
+from suyton.domain.roles_and_permissions import BLOC_ROLES, Actor, Role
 from suyton.domain.round.procedure import RoundAct, RoundStage
-from suyton.domain.round.quota_places import count_free_places, list_candidate_results
+from suyton.domain.round.result_explanations import count_free_places, list_candidate_results
 from suyton.domain.round.state import (
     BlocRound,
     LateInvitation,

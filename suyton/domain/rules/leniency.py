@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from enum import StrEnum
 
 from suyton.domain.rules.award_rules import Station
-from suyton.domain.rules.edition import extract_pack_name
+from suyton.domain.rules.pack_display import extract_pack_name
 from suyton.domain.rules.rulebook import Rulebook
 
 _DECIDERS_LOWEST_FIRST = ("unit_head", "commune_chairman", "chairman", "prime_minister", "government", "president")

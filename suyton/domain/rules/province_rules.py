@@ -11,7 +11,7 @@ from enum import StrEnum
 from typing import TypeVar
 
 from suyton.domain.errors import RuleAlreadySet, Unknown
-from suyton.domain.names import slugify_name
+from suyton.domain.name_matching import slugify_name
 from suyton.domain.rules.award_rules import AwardCategory, Citation
 
 

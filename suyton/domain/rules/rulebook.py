@@ -9,8 +9,8 @@ from dataclasses import dataclass, field, replace
 from datetime import date
 from enum import StrEnum
 
-from suyton.domain.authority import Role
 from suyton.domain.errors import AwardOnlyForBlocUnits, AwardRetired, AwardUnknown, ListFact, RouteUnknown
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.rules.allowance import Allowance, AllowanceScope, IfExceeded, Milestone, select_allowances_for_bloc
 from suyton.domain.rules.award_rules import (
     MERIT_ROUTE,

@@ -5,8 +5,8 @@ from dataclasses import dataclass, fields
 
 from suyton.domain.round.state import BlocRound, count_leading_places
 from suyton.domain.rules.award_rules import Condition, Measure
-from suyton.domain.rules.list_rules import CaseRules, list_decision_refusals, list_sitting_refusals
 from suyton.domain.rules.rulebook import AwardRule, CandidateRule, Rulebook
+from suyton.domain.rules.sitting_and_decision_rules import CaseRules, list_decision_refusals, list_sitting_refusals
 
 _NOT_RULES = {"pack_id", "pack_sha256", "chosen_because", "awards", "unconfirmed_cut_offs"}
 

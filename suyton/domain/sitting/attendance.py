@@ -3,14 +3,14 @@
 from collections.abc import Collection, Iterable, Iterator
 from dataclasses import replace
 
-from suyton.domain.authority import Appointment
-from suyton.domain.calendar import end_of_day, to_local_date
 from suyton.domain.errors import ListFact, MemberIsPresent, NotASeat
 from suyton.domain.procedure import drop_empty_values
+from suyton.domain.roles_and_permissions import Appointment
 from suyton.domain.rules.award_rules import Station
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.sitting.state import Sitting
 from suyton.domain.units.organisation import Council, Seat
+from suyton.domain.working_days import end_of_day, to_local_date
 
 
 def derive_stand_in_roles(sitting: Sitting, memberships: Iterable[Appointment]) -> Iterator[Appointment]:

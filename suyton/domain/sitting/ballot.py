@@ -2,9 +2,9 @@
 
 from dataclasses import replace
 
-from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import AwardBallotRule, Ballot, Candidate, list_ballot_rules_by_award
 from suyton.domain.ballot.paper_count import find_paper_count
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.rules.award_rules import TieRule, VoteBy
 from suyton.domain.rules.rulebook import AwardRule, BallotRule, Rulebook
 from suyton.domain.sitting import agenda_items, vote_entitlement

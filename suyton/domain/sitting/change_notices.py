@@ -3,9 +3,9 @@
 from collections.abc import Iterable, Iterator
 from datetime import datetime
 
-from suyton.domain.authority import Role
 from suyton.domain.notices import Addressee, Notice, announce, choose_vote_notice_code, describe_tie
 from suyton.domain.procedure import Step
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.sitting.procedure import SittingAct, SittingStage
 from suyton.domain.sitting.state import Sitting
 from suyton.domain.task import Task

@@ -15,8 +15,8 @@ from suyton.domain.round.state import BlocRound
 from suyton.domain.rules.award_rules import Recusal
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.sitting.agenda_items import find_item_vote
+from suyton.domain.sitting.past_events import TimelineBallot
 from suyton.domain.sitting.state import DifferingOpinion, Guest, Opinion, SetAside, Sitting, StandIn, TieBreak
-from suyton.domain.sitting.timeline import TimelineBallot
 from suyton.domain.sitting.vote_entitlement import list_seats_asked_in_writing, list_seats_owing_opinion
 from suyton.domain.units.organisation import Seat
 

@@ -10,10 +10,10 @@ from datetime import date
 from suyton.domain.ballot.ballot import LineResult
 from suyton.domain.ballot.paper_count import find_pending_count
 from suyton.domain.ballot.ties import OPEN_TIE_RESULTS
-from suyton.domain.calendar import to_local_date
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.state import Sitting
+from suyton.domain.working_days import to_local_date
 
 
 @dataclass(frozen=True)

@@ -3,8 +3,8 @@
 from dataclasses import replace
 from datetime import datetime
 
-from suyton.domain.authority import Role
 from suyton.domain.ballot.paper_count import PaperCount, find_pending_count, list_confirmation_tasks
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.sitting.agenda_items import awaits_next_item, with_items_restored
 from suyton.domain.sitting.procedure import SittingAct, SittingStage
 from suyton.domain.sitting.state import Sitting, build_role_scopes

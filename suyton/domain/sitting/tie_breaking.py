@@ -2,9 +2,9 @@
 
 from dataclasses import replace
 
-from suyton.domain.authority import Actor
 from suyton.domain.ballot import ties
 from suyton.domain.errors import ListFact, NotInTheChair
+from suyton.domain.roles_and_permissions import Actor
 from suyton.domain.sitting.state import Sitting
 from suyton.domain.units.organisation import Council, Seat
 

@@ -3,7 +3,7 @@
 import re
 from collections.abc import Mapping
 
-from suyton.domain.names import canonicalize_name
+from suyton.domain.name_matching import canonicalize_name
 
 ABBREVIATIONS = {
     "bk": "bằng khen",

@@ -6,7 +6,7 @@ from contextlib import suppress
 from datetime import date, timedelta
 from enum import StrEnum
 
-from suyton.domain.names import fold_for_search
+from suyton.domain.name_matching import fold_for_search
 from suyton.domain.text.parse_results import Empty, Guessed, NotUnderstood, Read, Reading, get_value
 
 _MONTHS = ("jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec")

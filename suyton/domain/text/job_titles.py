@@ -3,10 +3,10 @@
 from collections.abc import Mapping
 from functools import lru_cache
 
-from suyton.domain.authority import Role
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.rules.award_rules import Occupation
-from suyton.domain.text.award_phrases import normalize_award_phrase
-from suyton.domain.text.phrases import (
+from suyton.domain.text.award_guessing import normalize_award_phrase
+from suyton.domain.text.phrase_matching import (
     CACHED_TEXTS,
     find_key_by_start,
     match_start,

@@ -2,8 +2,8 @@
 
 import re
 
-from suyton.domain.names import fold_for_search
-from suyton.domain.text.phrases import match_start, normalize_phrase
+from suyton.domain.name_matching import fold_for_search
+from suyton.domain.text.phrase_matching import match_start, normalize_phrase
 
 _GRADE = r"(?:ii|i|1|2)"
 _TITLES = (

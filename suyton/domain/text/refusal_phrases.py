@@ -6,8 +6,8 @@ a person.
 
 from functools import lru_cache
 
-from suyton.domain.text.award_phrases import ANY_AWARD, normalize_award_phrase
-from suyton.domain.text.phrases import CACHED_TEXTS, find_all, normalize_phrase
+from suyton.domain.text.award_guessing import ANY_AWARD, normalize_award_phrase
+from suyton.domain.text.phrase_matching import CACHED_TEXTS, find_all, normalize_phrase
 
 _REVOKED = (
     r"^không (xét|đề nghị)\b.*\d{4}|"

@@ -9,7 +9,7 @@ import re
 import unicodedata
 from functools import lru_cache
 
-from suyton.domain.names import strip_honorific, strip_namesake_suffix
+from suyton.domain.name_matching import strip_honorific, strip_namesake_suffix
 
 _LETTER_VARIANT_RANKS = {"\u0306": "1", "\u0302": "2", "\u031b": "3"}
 """Breve, circumflex and horn make other letters: ă comes after a, â after ă, ơ after ô."""

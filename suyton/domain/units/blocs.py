@@ -9,15 +9,15 @@ from collections.abc import Collection, Iterable, Sequence
 from datetime import date
 from enum import StrEnum
 
-from suyton.domain.authority import Role, build_bloc_year_scope
-from suyton.domain.calendar import to_local_date
 from suyton.domain.errors import ChangeGivesOwnRole, LeaderIsAlsoDeputy, MemberElsewhere, NameTaken, NotAMember
 from suyton.domain.exception_kinds import USUAL
-from suyton.domain.names import is_same_name
+from suyton.domain.name_matching import is_same_name
 from suyton.domain.procedure import Act, Procedure, Scopes, Step, build_audit_entry, define_transition
-from suyton.domain.units.changes import build_role_scopes
+from suyton.domain.roles_and_permissions import Role, build_bloc_year_scope
+from suyton.domain.units.lifecycle import build_role_scopes
 from suyton.domain.units.organisation import Bloc, BlocYear, UnitHistories
 from suyton.domain.units.unit_procedure import UNIT_MANAGER_ROLES
+from suyton.domain.working_days import to_local_date
 
 
 class BlocYearStage(StrEnum):

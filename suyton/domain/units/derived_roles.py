@@ -4,9 +4,9 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
 from datetime import UTC, date, datetime
 
-from suyton.domain.authority import UNIT_LEVEL_ROLES, Appointment, Role, build_bloc_year_scope
-from suyton.domain.calendar import start_of_day
+from suyton.domain.roles_and_permissions import UNIT_LEVEL_ROLES, Appointment, Role, build_bloc_year_scope
 from suyton.domain.units.organisation import BlocYear, Province, UnitHistories, get_responsible_province
+from suyton.domain.working_days import start_of_day
 
 
 def derive_merged_unit_roles(appointments: Iterable[Appointment], units: UnitHistories) -> tuple[Appointment, ...]:

@@ -4,7 +4,7 @@ from collections.abc import Mapping
 from itertools import chain
 
 from suyton.domain.errors import AwardForOthers
-from suyton.domain.names import canonicalize_name, is_same_name
+from suyton.domain.name_matching import canonicalize_name, is_same_name
 from suyton.domain.rules.award_rules import UnitKind
 from suyton.domain.rules.rulebook import AwardRule
 from suyton.domain.units.organisation import UnitHistory

@@ -4,8 +4,8 @@ from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from datetime import date
 
-from suyton.domain.authority import Role
 from suyton.domain.errors import UnitDissolved, UnitMerged, Unknown
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.rules.award_rules import Station, UnitKind
 
 

@@ -1,10 +1,10 @@
-"""The acts on units and blocs. Their rules are in `changes.py` and `blocs.py`."""
+"""The acts on units and blocs. Their rules are in `lifecycle.py` and `blocs.py`."""
 
 from datetime import date
 from typing import Annotated
 
 from suyton.domain import errors
-from suyton.domain.endpoint import Endpoint
+from suyton.domain.endpoint_declaration import Endpoint
 from suyton.domain.request import BaseRequest, Id, Line, Reason, Text, Year
 from suyton.domain.rules.award_rules import UnitKind
 from suyton.domain.units import blocs, unit_procedure

@@ -2,12 +2,12 @@
 
 from enum import StrEnum
 
-from suyton.domain.authority import Role
 from suyton.domain.exception_kinds import CORRECTION, UNDO, USUAL
 from suyton.domain.procedure import (
     Procedure,
     define_transition,
 )
+from suyton.domain.roles_and_permissions import Role
 
 
 class UnitStage(StrEnum):

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from suyton.adapters.ballot_encryption.encrypt_only import KeysOutOfReach, NoKeys
+from suyton.adapters.ballot_encryption.encrypt_only_key_store import KeysOutOfReach, NoKeys
 from suyton.adapters.ballot_encryption.key_folder import FolderKeys
 from suyton.adapters.ballot_encryption.sealed_box import (
     KeyPair,

@@ -14,11 +14,11 @@ from hypothesis import given
 from hypothesis import strategies as st
 from pydantic import TypeAdapter
 
-from suyton.adapters.ballot_encryption.count_file import parse_count_text, serialize_published_count
-from suyton.domain.authority import Role
+from suyton.adapters.ballot_encryption.published_count_file import parse_count_text, serialize_published_count
 from suyton.domain.ballot.ballot import AwardBallotRule, Candidate, Choice, Voter, list_recused_nominations
 from suyton.domain.ballot.published_count import PublishedBallotPaper, PublishedCount, verify_published_count
 from suyton.domain.ballot.published_count import build_published_count as lay_open
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.rules.award_rules import Citation, Ratio, Recusal, TieRule
 from suyton.domain.rules.rulebook import BallotRule
 from tests.support.counts import ballot, build_published_count_from_letters, fake_paper_hash, with_votes

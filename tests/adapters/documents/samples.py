@@ -2,7 +2,7 @@
 
 from functools import cache
 
-from suyton.adapters.documents.rendering import Content, RenderedPdf, TypstRenderer
+from suyton.adapters.documents.typst_rendering import Content, RenderedPdf, TypstRenderer
 from suyton.domain.documents import DocumentKind
 from tests.papers.before_decision import EARLIER
 from tests.papers.decision_contents import DRAWN

@@ -12,9 +12,9 @@ import boto3
 import pytest
 from moto.server import ThreadedMotoServer
 
+from suyton.adapters.documents.folder_store import FolderStore
 from suyton.adapters.documents.from_settings import build_document_store
 from suyton.adapters.documents.s3_store import S3Store
-from suyton.adapters.documents.store import FolderStore
 from suyton.domain.errors import DocumentDamaged, DocumentMissing, FileTooLarge, StoreUnavailable
 from suyton.ports import DocumentStore
 from suyton.settings import Settings

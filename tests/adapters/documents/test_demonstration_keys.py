@@ -8,7 +8,7 @@ from cryptography import x509
 from cryptography.hazmat.primitives.serialization import pkcs12
 
 from suyton.adapters.documents.signing.certificates import read_x509_certificate
-from suyton.demo.keys import MARK, PASSWORD, build_certificate_path, build_key_path, create_demo_keys_and_ca
+from suyton.demo.signing_keys import MARK, PASSWORD, build_certificate_path, build_key_path, create_demo_keys_and_ca
 from suyton.domain.errors import CertificateUnreadable
 
 HOLDERS = {"pho-chu-tich": "Phó Chủ tịch", "seal:bac-kan": "Ủy ban nhân dân tỉnh Bắc Kạn"}

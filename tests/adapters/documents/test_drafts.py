@@ -11,14 +11,14 @@ import pytest
 from docx.oxml.parser import parse_xml
 
 from suyton.adapters.documents.drafts.docx_drafts import BUILT_IN_TEMPLATES_DIR, WordDraftRenderer
-from suyton.domain.calendar import HANOI
 from suyton.domain.documents import DocumentKind
 from suyton.domain.errors import FileTooComplex, TemplateFailed
+from suyton.domain.working_days import HANOI
 from suyton.papers.decision import build_decision_content
-from suyton.papers.draft_fields import list_template_fields
-from suyton.papers.draft_samples import SAMPLE_TIME, SAMPLE_UNIT, build_sample_decision, build_sample_nomination
-from suyton.papers.phrases import Content
+from suyton.papers.formatting import Content
+from suyton.papers.sample_papers import SAMPLE_TIME, SAMPLE_UNIT, build_sample_decision, build_sample_nomination
 from suyton.papers.submission_letter import build_submission_letter
+from suyton.papers.word_template_fields import list_template_fields
 from suyton.wording import LANGUAGES, Wording
 from tests.adapters.documents.samples import AS_MARKUP
 from tests.papers.before_decision import term

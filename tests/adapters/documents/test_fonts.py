@@ -9,7 +9,7 @@ import pytest
 from fontTools.ttLib import TTFont
 
 from suyton.adapters.documents.font_loading import BUNDLED_FONTS_DIR, TIMES, load_fonts
-from suyton.adapters.documents.rendering import TypstRenderer
+from suyton.adapters.documents.typst_rendering import TypstRenderer
 from suyton.domain.documents import DocumentKind
 from tests.papers.samples import GRANT, SIGNED_AT, build_paper_content
 

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from suyton.adapters.documents.store import FolderStore
+from suyton.adapters.documents.folder_store import FolderStore
 from suyton.adapters.documents.wiring import build_decision_pdf_adapters
 from suyton.domain.errors import TemplateFailed
 from tests.environments.province import load_rule_packs

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 from PIL import Image
 
-from suyton.adapters.documents.store import FolderStore
+from suyton.adapters.documents.folder_store import FolderStore
 from suyton.adapters.documents.uploads.previews import PagePreviews
 from suyton.adapters.sandbox import MAX_CONCURRENT, MAX_WAITING, SandboxedProcess
 from suyton.domain.errors import CheckerBusy, FileTooComplex

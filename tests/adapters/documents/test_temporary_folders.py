@@ -7,8 +7,8 @@ import sys
 PROGRAM = """
 import io, os, pathlib, sys
 from suyton.adapters.documents.mirrored_files import MirroredFiles
-from suyton.adapters.documents.store import FolderStore
-from suyton.adapters.documents.templates_folder import TemplatesFolder
+from suyton.adapters.documents.folder_store import FolderStore
+from suyton.adapters.documents.template_overrides import TemplatesFolder
 from suyton.process import flush_and_exit
 
 home = pathlib.Path(sys.argv[1])

@@ -12,8 +12,8 @@ from suyton.adapters.features.webhooks.sender import add_new_webhook_key_pair
 from suyton.adapters.payloads.cipher import Secrets
 from suyton.adapters.payloads.keys import PayloadKeys, append_new_key_to_file, create_key_file, promote_newest_key
 from suyton.adapters.temporal.connection import connect
-from suyton.domain.authority import Role
 from suyton.domain.features.webhooks.model import Subscribe
+from suyton.domain.roles_and_permissions import Role
 from tests.adapters.persistence import samples
 from tests.environments.province import load_rule_packs
 from tests.environments.service import NO_SERVER

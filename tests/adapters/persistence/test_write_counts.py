@@ -5,10 +5,10 @@ from decimal import Decimal
 
 import pytest
 
-from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.errors import Unrecordable
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.transitions import apply_nomination_act
+from suyton.domain.roles_and_permissions import SYSTEM_ACTOR, Role
 from suyton.domain.round.requests import SubmitSelfScore
 from suyton.ports import Notice
 from tests.adapters.persistence import samples

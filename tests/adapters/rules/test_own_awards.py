@@ -7,7 +7,7 @@ import pytest
 
 from suyton.adapters.toml_reader import DataFileFault
 from suyton.domain import errors
-from suyton.domain.consistency.people import verify_awarded_once
+from suyton.domain.consistency.duplicate_awards_and_prizes import verify_awarded_once
 from suyton.domain.decision.issuing import calculate_prize
 from suyton.domain.final_check.duplicate_awards import Progress, Repeat, Repeated
 from suyton.domain.nomination.nominee_details import Particulars

@@ -14,7 +14,6 @@ from suyton.adapters.rules.province_rules import (
     list_awards_for_rule,
     list_valid_routes,
 )
-from suyton.domain.calendar import is_working_day
 from suyton.domain.decision.issuing import calculate_prize
 from suyton.domain.errors import (
     AwardUnknown,
@@ -25,10 +24,11 @@ from suyton.domain.errors import (
     Unknown,
 )
 from suyton.domain.rules.award_rules import Citation, PaperForm, Ratio, SubjectKind, TieRule
-from suyton.domain.rules.edition import Origin, list_edition_differences
+from suyton.domain.rules.pack_display import Origin, list_edition_differences
 from suyton.domain.rules.province_rules import OwnDay, OwnRule, OwnRules
 from suyton.domain.rules.rulebook import Rulebook
-from suyton.domain.units.own_rule_requests import SetRule
+from suyton.domain.units.province_rule_requests import SetRule
+from suyton.domain.working_days import is_working_day
 from suyton.wording import LANGUAGES, Wording
 from tests.adapters.persistence.samples import STANDING_OFFICER
 from tests.factories.blanks import FLAG, MERIT

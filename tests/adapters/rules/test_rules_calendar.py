@@ -8,7 +8,7 @@ from datetime import date, timedelta
 import pytest
 
 from suyton.adapters.rules import RulePacks
-from suyton.domain.calendar import is_working_day
+from suyton.domain.working_days import is_working_day
 
 OFF = {
     2023: "01-02 01-20 01-23 01-24 01-25 01-26 05-01 05-02 05-03 09-01 09-04",

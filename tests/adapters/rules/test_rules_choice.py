@@ -9,10 +9,10 @@ from datetime import UTC, date, datetime
 import pytest
 
 from suyton.adapters.rules import RulePacks
-from suyton.domain.calendar import HANOI, deadline_in_working_days, is_working_day
 from suyton.domain.errors import RulesMissing
 from suyton.domain.rules.award_rules import CommendationKind, Ratio
 from suyton.domain.rules.rulebook import CandidateRule
+from suyton.domain.working_days import HANOI, deadline_in_working_days, is_working_day
 from suyton.ports import Rulebooks
 from tests.factories.blanks import FLAG
 

@@ -6,7 +6,7 @@ import pytest
 
 from suyton.adapters.rules import RulePacks
 from suyton.domain.errors import Unknown
-from suyton.domain.rules.edition import Stated, get_edition, list_edition_differences
+from suyton.domain.rules.pack_display import Stated, get_edition, list_edition_differences
 from suyton.wording import LANGUAGES, Wording
 from tests.environments.province import load_rule_packs
 

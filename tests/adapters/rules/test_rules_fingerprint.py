@@ -6,8 +6,8 @@ from decimal import Decimal
 
 import pytest
 
-from suyton.adapters.rules.pack import AwardName, Pack
 from suyton.adapters.rules.pack_hash import hash_rule_pack
+from suyton.adapters.rules.pack_parsing import AwardName, Pack
 from suyton.adapters.rules.provision import Provision
 from suyton.domain.rules.award_rules import (
     BaseWage,

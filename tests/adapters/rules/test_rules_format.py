@@ -8,8 +8,8 @@ from datetime import date
 import pytest
 
 from suyton.adapters.rules import RulePacks
-from suyton.domain.authority import Role
 from suyton.domain.errors import RulesMissing
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.rules.award_rules import CommendationKind, PaperForm, Ratio, Recusal, Station, TieRule
 from suyton.domain.rules.policies import EqualScores, StandIns, Unproven, Unreturned, VotingForms
 

@@ -3,7 +3,7 @@
 import re
 
 from suyton.adapters.rules.legal_texts import read_cited_text
-from suyton.adapters.rules.pack import Pack
+from suyton.adapters.rules.pack_parsing import Pack
 from tests.environments.province import load_rule_packs
 from tests.support.rows import check_each_row
 

@@ -5,10 +5,10 @@ from dataclasses import replace
 import pytest
 
 from suyton.adapters.rules import RulePacks
-from suyton.domain.rules import list_rules
+from suyton.domain.rules import sitting_and_decision_rules
 from suyton.domain.rules.award_rules import Citation
-from suyton.domain.rules.list_rules import CaseRules
 from suyton.domain.rules.province_rules import OwnRule, OwnRules
+from suyton.domain.rules.sitting_and_decision_rules import CaseRules
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.vote_entitlement import count_electorate
 from tests.domain.cases import build_sitting
@@ -48,7 +48,7 @@ def test_an_older_case_keeps_its_count_and_shares_no_sitting_that_would_change_i
     assert count_with_three_silent(old, FLAG) == 12
 
     def can_share(*cases):
-        return not any(list_rules.list_sitting_refusals(CaseRules(*case) for case in cases))
+        return not any(sitting_and_decision_rules.list_sitting_refusals(CaseRules(*case) for case in cases))
 
     assert can_share((new, MERIT), (new, FLAG))
     assert can_share((old, FLAG), (old, MERIT), (new, MERIT))

@@ -10,7 +10,7 @@ from api.features.list_import.unit_columns import build_unit_spreadsheet_format
 from suyton.adapters.spreadsheets.entry_reading import parse_spreadsheet
 from suyton.adapters.spreadsheets.user_mapping import SpreadsheetMapping
 from suyton.domain.accounts.state import Office
-from suyton.domain.authority import Role
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.rules.award_rules import CommendationKind
 from suyton.wording import Wording
 from tests.adapters.spreadsheets.file_builders import build_workbook, save_workbook

@@ -9,7 +9,7 @@ from hypothesis import strategies as st
 from suyton.adapters.spreadsheets.entry_reading import parse_worksheets
 from suyton.adapters.spreadsheets.formats.detection import read_worksheets_of_any_format
 from suyton.adapters.spreadsheets.user_mapping import SavedMapping, SpreadsheetMapping
-from suyton.domain.text.phrases import trim_name
+from suyton.domain.text.phrase_matching import trim_name
 from tests.adapters.spreadsheets.file_builders import build_ods, build_ods_row, build_workbook, save_workbook
 from tests.adapters.spreadsheets.list_reading import FORMATS, build_book, pick_fields
 

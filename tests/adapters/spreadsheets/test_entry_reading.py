@@ -5,7 +5,7 @@ from io import BytesIO
 import pytest
 
 from suyton.adapters.spreadsheets import entry_reading
-from suyton.adapters.spreadsheets.list_templates import build_import_template_xlsx
+from suyton.adapters.spreadsheets.import_templates import build_import_template_xlsx
 from suyton.adapters.spreadsheets.spreadsheet_format import RENAMED, Column, SpreadsheetFormat
 from suyton.wording import LANGUAGES, Wording
 

@@ -9,7 +9,7 @@ from openpyxl.cell.text import InlineFont
 from openpyxl.styles import Font
 
 from suyton.adapters.spreadsheets.cells import FileUnusable
-from suyton.adapters.spreadsheets.workbook import read_worksheets
+from suyton.adapters.spreadsheets.sandboxed_reading import read_worksheets
 from tests.adapters.spreadsheets.edited_files import SHEET, XLS, build_xlsx_row, edit_xlsx, save_document, set_xls_flags
 from tests.adapters.spreadsheets.file_builders import (
     build_ods,

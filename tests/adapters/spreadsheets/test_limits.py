@@ -9,7 +9,7 @@ from suyton.adapters.spreadsheets import limits, table_finding, workbook_builder
 from suyton.adapters.spreadsheets.cells import FileUnusable
 from suyton.adapters.spreadsheets.headings import FieldSpec
 from suyton.adapters.spreadsheets.limits import LIMITS
-from suyton.adapters.spreadsheets.workbook import read_worksheets
+from suyton.adapters.spreadsheets.sandboxed_reading import read_worksheets
 from suyton.wording import LANGUAGES, Wording
 from tests.adapters.spreadsheets.file_builders import build_ods, build_ods_row, build_workbook, save_workbook
 

@@ -13,9 +13,9 @@ import webauthn
 from sqlalchemy import text
 
 from suyton.adapters.persistence.database import Database
-from suyton.domain.authority import Appointment, Role
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.request import get_request_name
+from suyton.domain.roles_and_permissions import Appointment, Role
 from suyton.domain.round.requests.score_sheets import SHEET_REQUESTS
 from tests.adapters.persistence import samples
 from tests.api.callers import API, ApiClient, Json, make_unique_key, read_problem, sign_in_client

@@ -9,9 +9,9 @@ import httpx
 import pytest
 
 from suyton.__main__ import run
-from suyton.domain.authority import Role
-from suyton.domain.calendar import HANOI, start_of_day
-from suyton.domain.names import slugify_name
+from suyton.domain.name_matching import slugify_name
+from suyton.domain.roles_and_permissions import Role
+from suyton.domain.working_days import HANOI, start_of_day
 from tests.api.callers import API, ApiClient, read_problem, sign_in_client
 
 LAN = {

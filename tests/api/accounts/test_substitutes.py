@@ -7,8 +7,8 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 
-from suyton.domain.authority import Role
-from suyton.domain.calendar import HANOI, start_of_day
+from suyton.domain.roles_and_permissions import Role
+from suyton.domain.working_days import HANOI, start_of_day
 from tests.api.callers import ApiClient, Json, read_problem, sign_in_client
 from tests.pages.signing_in import open_as
 

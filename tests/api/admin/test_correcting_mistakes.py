@@ -8,7 +8,7 @@ from datetime import datetime, timedelta
 
 import pytest
 
-from suyton.domain.calendar import HANOI
+from suyton.domain.working_days import HANOI
 from tests.api.callers import read_problem
 from tests.pages.page_reading import submit_through_review
 from tests.pages.signing_in import open_as

@@ -8,7 +8,7 @@ from datetime import datetime
 import httpx
 import pytest
 
-from suyton.domain.calendar import HANOI
+from suyton.domain.working_days import HANOI
 from tests.api.callers import do_with_retries, read_problem, sign_in_client
 from tests.environments.service import run_service
 from tests.environments.temporal import running_dev_server

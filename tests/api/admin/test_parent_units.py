@@ -11,11 +11,11 @@ import pytest
 from api.schemas.rule_pack_examples import build_ballot
 from suyton.adapters.payloads.converter import DATA_CONVERTER
 from suyton.adapters.rules import RulePacks
-from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.ballot.ballot import Voter, get_voter_for_actor
 from suyton.domain.errors import NotOnRoll
 from suyton.domain.invariants import Invariant
 from suyton.domain.nomination.requests import Withdraw
+from suyton.domain.roles_and_permissions import Actor, Appointment, Role
 from suyton.domain.units.organisation import UnitEnding, UnitHistories, UnitHistory
 from suyton.domain.units.parents import derive_child_unit_roles
 from tests.api.callers import FLAG, MERIT, read_problem, sign_in_client

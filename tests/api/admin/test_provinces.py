@@ -11,8 +11,8 @@ from docx import Document
 
 from suyton.adapters.persistence.decisions.number_series import NumberSeries, allocate_number
 from suyton.adapters.persistence.transactions import Transactions
-from suyton.demo.province import find_demo_province_id
-from suyton.domain.calendar import HANOI
+from suyton.demo.province_loading import find_demo_province_id
+from suyton.domain.working_days import HANOI
 from tests.api.callers import Json, read_problem, sign_in_client
 from tests.factories.databases import set_up_province
 from tests.support.in_process import build_app, open_http_client

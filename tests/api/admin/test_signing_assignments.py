@@ -9,10 +9,10 @@ import pytest
 from pypdfium2 import PdfDocument
 
 from suyton.adapters.persistence.accounts.directory import Account
-from suyton.domain.authority import Appointment, Role
-from suyton.domain.calendar import HANOI
 from suyton.domain.procedure import Act
+from suyton.domain.roles_and_permissions import Appointment, Role
 from suyton.domain.units.organisation import Province
+from suyton.domain.working_days import HANOI
 from tests.adapters.documents.uploads.files import build_photo
 from tests.api.callers import API, format_days_ahead, make_unique_key, read_problem, sign_in_client
 from tests.pages.page_reading import submit_form

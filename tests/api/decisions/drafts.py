@@ -4,7 +4,7 @@ from datetime import datetime
 
 import httpx
 
-from suyton.domain.calendar import HANOI
+from suyton.domain.working_days import HANOI
 from tests.api.callers import ApiClient, Json, make_unique_key, sign_in_client
 
 

@@ -11,7 +11,7 @@ from typing import Any
 
 import pytest
 
-from suyton.domain.calendar import HANOI
+from suyton.domain.working_days import HANOI
 from tests.api.callers import ApiClient, format_days_ahead, make_unique_key, read_problem, sign_in_client
 from tests.support.papers.plain_papers import SECRET, build_plain_pdf
 

@@ -8,7 +8,7 @@ from datetime import datetime, timedelta
 
 import pytest
 
-from suyton.domain.calendar import HANOI
+from suyton.domain.working_days import HANOI
 from tests.api.callers import read_problem, sign_in_client
 from tests.api.nominations.stages import create_nomination_at
 from tests.pages.page_reading import open_page

@@ -9,7 +9,7 @@ from pathlib import Path
 
 from suyton.adapters.documents.signing.sandboxed_checker import SandboxedExaminer
 from suyton.adapters.sandbox import MAX_CONCURRENT
-from suyton.domain.decision.signature_checks import Examination
+from suyton.domain.decision.signature_check_results import Examination
 from tests.api.accounts.remote_clients import open_client_from
 from tests.api.callers import API, read_problem
 

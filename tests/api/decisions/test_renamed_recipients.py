@@ -4,7 +4,7 @@ from datetime import UTC, datetime
 
 import pytest
 
-from suyton.domain.calendar import to_local_date
+from suyton.domain.working_days import to_local_date
 from tests.api.callers import sign_in_client
 from tests.api.nominations.stages import STANDING_BODY, UNIT, create_nomination_at
 from tests.pages.signing_in import open_as

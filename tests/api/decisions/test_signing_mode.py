@@ -14,9 +14,9 @@ import pytest
 from suyton.adapters.documents.from_settings import build_document_store
 from suyton.adapters.documents.wiring import build_decision_pdf_adapters
 from suyton.adapters.features.email.sender import SmtpMailer
-from suyton.domain.calendar import HANOI
-from suyton.domain.decision.certificates import seal_holder_id
+from suyton.domain.decision.signing_certificates import seal_holder_id
 from suyton.domain.email_preferences import EmailPreferences
+from suyton.domain.working_days import HANOI
 from tests.api.callers import make_unique_key, read_problem, sign_in_client
 from tests.api.nominations.stages import create_nomination_at
 from tests.environments.service import build_test_settings, run_service

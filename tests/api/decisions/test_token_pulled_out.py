@@ -9,11 +9,11 @@ import pytest
 from temporalio.testing import WorkflowEnvironment
 
 from api.app import create_app
-from suyton.adapters.documents.store import FolderStore
+from suyton.adapters.documents.folder_store import FolderStore
 from suyton.adapters.documents.wiring import build_decision_pdf_adapters
 from suyton.adapters.persistence.database import Database
-from suyton.domain.decision.certificates import BoundCertificate, seal_holder_id
 from suyton.domain.decision.procedure import DecisionStage
+from suyton.domain.decision.signing_certificates import BoundCertificate, seal_holder_id
 from suyton.domain.decision.state import Decision
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import StoreFull

@@ -16,7 +16,7 @@ from pypdfium2 import PdfDocument
 
 from suyton.__main__ import run
 from suyton.cli.terminal import Terminal
-from suyton.domain.calendar import HANOI
+from suyton.domain.working_days import HANOI
 from tests.api.callers import ApiClient, sign_in_client
 from tests.api.nominations.stages import create_nomination_at
 from tests.pages.page_reading import open_page, read_page

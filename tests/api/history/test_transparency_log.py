@@ -9,11 +9,11 @@ from pathlib import Path
 import pytest
 
 from suyton.adapters.persistence.database import Database
-from suyton.cli.witness import create_witness_app
+from suyton.cli.log_witness import create_witness_app
 from suyton.transparency import witness_client as asking
+from suyton.transparency.merkle_tree import ProofFault, hash_leaf
 from suyton.transparency.signed_notes import Checkpoint
 from suyton.transparency.tiles import format_tile_path, parse_tile_path
-from suyton.transparency.tree import ProofFault, hash_leaf
 from suyton.transparency.witness_client import LogKeys, Witness
 from suyton.transparency.witness_server import WitnessState
 from tests.adapters.persistence import samples

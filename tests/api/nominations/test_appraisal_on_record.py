@@ -8,7 +8,7 @@ from unicodedata import normalize
 
 import pytest
 
-from suyton.domain.calendar import HANOI
+from suyton.domain.working_days import HANOI
 from tests.api.callers import ApiClient, read_problem, sign_in_client
 
 pytestmark = pytest.mark.slow

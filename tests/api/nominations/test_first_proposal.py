@@ -74,7 +74,7 @@ async def test_a_caller_who_is_no_units_officer_is_told_the_role_that_proposes(c
 
 async def test_an_officer_of_two_units_is_asked_to_name_one(client_without_temporal, monkeypatch):
     caller = await sign_in_client(client_without_temporal, "so-y-te")
-    monkeypatch.setattr("suyton.domain.authority.Actor.scopes", lambda *_: ("so-y-te", "cao-dang"))
+    monkeypatch.setattr("suyton.domain.roles_and_permissions.Actor.scopes", lambda *_: ("so-y-te", "cao-dang"))
     answer = await caller.post_act("/nominations", {"award_id": LABOUR})
     assert read_problem(answer) == (422, "unit_needed")
     assert answer.json()["concerns"] == ["unit_id"]

@@ -13,10 +13,10 @@ from html import unescape
 import docx
 import pytest
 
-from suyton.domain.authority import Role
 from suyton.domain.documents import DocumentReference
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.record.record import Discipline
+from suyton.domain.roles_and_permissions import Role
 from tests.adapters.persistence.samples import build_actor_with_roles, store_nomination
 from tests.api.callers import API, MERIT, make_unique_key, read_problem, sign_in_client
 from tests.pages.page_reading import open_page, read_page

@@ -7,7 +7,7 @@ from datetime import datetime
 
 import pytest
 
-from suyton.domain.calendar import HANOI
+from suyton.domain.working_days import HANOI
 from tests.api.callers import ApiClient, Json, read_problem, sign_in_client
 
 pytestmark = pytest.mark.slow

@@ -9,7 +9,7 @@ from datetime import UTC, date, datetime
 import pytest
 
 from suyton.domain import errors
-from suyton.domain.nomination.list_acts import find_dossier_lateness, record_dossier_arrival
+from suyton.domain.nomination.acts_from_other_cases import find_dossier_lateness, record_dossier_arrival
 from suyton.domain.round.scores import TotalScale, get_total_only_scale
 from suyton.domain.rules.award_rules import CommendationKind, UnitKind
 from suyton.papers.citations import format_merit_citation

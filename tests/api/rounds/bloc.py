@@ -2,7 +2,7 @@
 
 from datetime import datetime
 
-from suyton.domain.calendar import HANOI
+from suyton.domain.working_days import HANOI
 from tests.api.callers import do_with_retries, format_days_ahead
 from tests.api.nominations.stages import BLOC, DEPUTY, LEADER
 from tests.environments.province import get_this_year

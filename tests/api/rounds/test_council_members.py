@@ -12,8 +12,8 @@ from sqlalchemy import update
 
 from suyton.adapters.persistence.cases.repository import SqlCaseRepository
 from suyton.adapters.persistence.tables.organisation import AppointmentRow
-from suyton.domain.calendar import HANOI, start_of_day
 from suyton.domain.rules.award_rules import Station
+from suyton.domain.working_days import HANOI, start_of_day
 from tests.api.callers import do_with_retries, format_days_ahead, read_problem
 from tests.api.nominations.stages import SECRETARY
 from tests.api.rounds.bloc import format_today, list_notice_codes

@@ -7,8 +7,8 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 
-from suyton.domain.calendar import to_local_date
 from suyton.domain.round.notices import RoundNotices
+from suyton.domain.working_days import to_local_date
 from tests.api.callers import FLAG, MERIT, format_days_ahead
 from tests.api.nominations.stages import BLOC, DEPUTY, LEADER, STANDING_BODY, UNIT
 from tests.api.rounds.bloc import LEADERS, Bloc, format_today

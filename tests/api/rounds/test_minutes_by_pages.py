@@ -10,7 +10,7 @@ from sqlalchemy import update
 
 from suyton.adapters.persistence.queries.nomination_filters import NominationFilter
 from suyton.adapters.persistence.tables.audit_log import TaskRow
-from suyton.domain.calendar import HANOI
+from suyton.domain.working_days import HANOI
 from tests.api.callers import FLAG, MERIT
 from tests.api.nominations.stages import DEPUTY, LEADER, STANDING_BODY, UNIT
 from tests.api.rounds.bloc import list_notice_codes

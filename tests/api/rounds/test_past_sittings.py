@@ -9,7 +9,7 @@ import pytest
 from sqlalchemy import select
 
 from suyton.adapters.persistence.tables.audit_log import NoticeRow
-from suyton.domain.calendar import HANOI
+from suyton.domain.working_days import HANOI
 from tests.api.callers import MERIT, do_with_retries, format_days_ahead, read_problem
 from tests.api.nominations.stages import SECRETARY, STANDING_BODY
 from tests.api.rounds.council import CHAIR, MEMBERS, VICE_CHAIRS, Council

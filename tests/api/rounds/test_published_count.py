@@ -5,7 +5,7 @@ from pathlib import Path
 import httpx
 import pytest
 
-from suyton.adapters.ballot_encryption import count_file
+from suyton.adapters.ballot_encryption import published_count_file
 from suyton.adapters.persistence.database import Database
 from suyton.domain.ballot.ballot import Choice, tally_ballot
 from suyton.domain.ballot.published_count import PublishedCount
@@ -51,10 +51,10 @@ async def test_the_file_is_named_by_its_hash_which_is_in_the_audit_log_too(ballo
     assert answer.headers["content-type"] == "application/json"
     assert f"{ballot_app.ballot.id}.count.json" in answer.headers["content-disposition"]
     etag = answer.headers["etag"]
-    assert etag == f'"{count_file.hash_count_text(answer.text)}"'
+    assert etag == f'"{published_count_file.hash_count_text(answer.text)}"'
     entry = ballot_app.database.case_queries.list_chain_entries(f"ballot:{ballot_app.ballot.id}")[-1].entry
     assert entry.facts["published"] == etag.strip('"')
-    assert count_file.parse_count_bytes(answer.content) == ballot_app.database.ballot_box.published(
+    assert published_count_file.parse_count_bytes(answer.content) == ballot_app.database.ballot_box.published(
         ballot_app.ballot.id
     )
     again = await client.get(answer.url, headers=reader.headers | {"If-None-Match": etag})

@@ -7,7 +7,7 @@ import pytest
 
 from api.services.temporal.message_relay import FIRST_WAIT_PASSES, MessageRelay
 from suyton.adapters.persistence.cases.messages import Backlog
-from suyton.domain.signals import Message, NominationWithdrawn
+from suyton.domain.case_messages import Message, NominationWithdrawn
 
 
 class RelayOverFakeDatabase:

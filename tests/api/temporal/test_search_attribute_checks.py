@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from temporalio.service import RPCError, RPCStatusCode
 
 from api.schemas.examples import NOMINATION
-from api.services.temporal.workflow_starts import RECHECK_SECONDS, StartOptionsBuilder
+from api.services.temporal.workflow_start_options import RECHECK_SECONDS, StartOptionsBuilder
 from tests.environments.province import load_rule_packs
 from workflows.base.search_attributes import ALL
 from workflows.messages import NominationCase
@@ -32,14 +32,14 @@ async def build_search_attributes(starts):
 
 
 async def test_missing_attributes_are_checked_once_a_minute(monkeypatch):
-    monkeypatch.setattr("api.services.temporal.workflow_starts.monotonic", lambda: 1000)
+    monkeypatch.setattr("api.services.temporal.workflow_start_options.monotonic", lambda: 1000)
     server = Visibility(RPCStatusCode.INVALID_ARGUMENT)
     starts = StartOptionsBuilder(server)
     assert not any(await asyncio.gather(*(build_search_attributes(starts) for _ in range(16))))
     server.status = None  # somebody adds them
     assert not await build_search_attributes(starts)
     assert server.asked == len(ALL)
-    monkeypatch.setattr("api.services.temporal.workflow_starts.monotonic", lambda: 1000 + RECHECK_SECONDS)
+    monkeypatch.setattr("api.services.temporal.workflow_start_options.monotonic", lambda: 1000 + RECHECK_SECONDS)
     assert await build_search_attributes(starts)
 
 

@@ -18,7 +18,7 @@ from api.services.temporal.unrecorded_acts import list_cases_with_unknown_act
 from suyton.adapters.persistence.history.entry_filters import HistoryFilter
 from suyton.adapters.persistence.paging import Page
 from suyton.domain.audit import Entry, SealedEntry
-from suyton.domain.authority import SYSTEM_ACTOR
+from suyton.domain.roles_and_permissions import SYSTEM_ACTOR
 
 pytestmark = pytest.mark.slow
 

@@ -1,8 +1,8 @@
 """A workflow's input can be rebuilt from any stored case."""
 
-from api.services.temporal.workflow_starts import build_workflow_input
+from api.services.temporal.workflow_start_options import build_workflow_input
 from suyton.adapters.rules.archived_rulebooks import ArchivedRulebooks
-from suyton.domain.authority import SYSTEM_ACTOR
+from suyton.domain.roles_and_permissions import SYSTEM_ACTOR
 from suyton.domain.rules.award_rules import Station
 from suyton.domain.sitting.withdrawals import take_withdrawn_item_off_agenda
 from tests.environments.province import load_rule_packs

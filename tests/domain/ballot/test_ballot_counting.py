@@ -7,8 +7,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import Candidate, Choice, Choices, LineResult, Ranking, Voter, tally_ballot
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.rules.award_rules import Ratio
 from suyton.domain.rules.rulebook import BallotRule
 from tests.domain.cases import FLAG, MERIT, build_ballot, build_ballot_rule, build_candidate, tally_of

@@ -4,7 +4,6 @@ from dataclasses import replace
 
 import pytest
 
-from suyton.domain.authority import Actor, Role
 from suyton.domain.ballot.ballot import (
     AwardBallotRule,
     Choice,
@@ -15,6 +14,7 @@ from suyton.domain.ballot.ballot import (
     validate_ballot_paper,
 )
 from suyton.domain.errors import BallotPaperHasUnknownNames, NotAMark, NotOnRoll, PaperIncomplete, TooManyMarks
+from suyton.domain.roles_and_permissions import Actor, Role
 from suyton.domain.rules.award_rules import PaperForm
 from suyton.domain.rules.rulebook import BallotRule
 from tests.domain.cases import (

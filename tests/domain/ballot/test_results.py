@@ -2,12 +2,12 @@
 
 import pytest
 
-from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.nomination import requests as of_nomination
-from suyton.domain.nomination.incidents import HoldCause, HoldConclusion
-from suyton.domain.nomination.list_acts import record_agency_silence
+from suyton.domain.nomination.acts_from_other_cases import record_agency_silence
+from suyton.domain.nomination.outcomes_and_incidents import HoldCause, HoldConclusion
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.state import Nomination
+from suyton.domain.roles_and_permissions import SYSTEM_ACTOR, Role
 from tests.domain.cases import AGENCY, apply_request, build_act, build_actor, build_nomination, build_rulebook
 
 STANDING_OFFICER = build_actor(Role.STANDING_OFFICER)

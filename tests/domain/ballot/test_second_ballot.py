@@ -10,18 +10,18 @@ from dataclasses import replace
 import pytest
 
 from suyton.domain import errors
-from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.ballot import ties
 from suyton.domain.ballot.ballot import Tally
 from suyton.domain.ballot.ties import SecondBallot
-from suyton.domain.nomination import incidents
+from suyton.domain.nomination import outcomes_and_incidents
 from suyton.domain.procedure import Step
+from suyton.domain.roles_and_permissions import SYSTEM_ACTOR, Role
 from suyton.domain.round import outgoing_signals
-from suyton.domain.round.count import record_ballot_tally, void_undecryptable_ballot
 from suyton.domain.round.procedure import RoundStage
 from suyton.domain.round.requests import BreakTie, HoldSecondBallot, ReportRound
 from suyton.domain.round.state import BlocRound
 from suyton.domain.round.tasks import list_open_tasks
+from suyton.domain.round.vote_count import record_ballot_tally, void_undecryptable_ballot
 from suyton.domain.rules.award_rules import PaperForm, TieRule
 from suyton.domain.rules.rulebook import BallotRule
 from tests.domain.cases import (
@@ -242,7 +242,7 @@ def test_a_second_ballot_without_its_quorum_is_held_again_and_decides_nothing():
 
 def test_a_second_ballot_that_cannot_be_opened_is_held_again_too():
     void = void_undecryptable_ballot(
-        hold_second_ballot(build_tied_round()), build_act(SYSTEM_ACTOR, incidents.UNCOUNTED)
+        hold_second_ballot(build_tied_round()), build_act(SYSTEM_ACTOR, outcomes_and_incidents.UNCOUNTED)
     )
     assert (void.state.stage, void.entry.tag) == (RoundStage.TIED, "bloc:ballot:uncounted")
     (signal, _) = outgoing_signals.list_acts_on_count(void.state, count_first_ballot(build_tie_rule(times=1)))

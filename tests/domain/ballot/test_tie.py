@@ -7,20 +7,20 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.ballot import ties
 from suyton.domain.ballot.ballot import LineResult, Tally, TallyLine
 from suyton.domain.errors import NotInTheChair, TieBreakWrong
+from suyton.domain.roles_and_permissions import SYSTEM_ACTOR, Role
 from suyton.domain.round import requests as round_requests
 from suyton.domain.round import tasks as round_tasks
-from suyton.domain.round.count import record_ballot_tally
 from suyton.domain.round.procedure import RoundStage
+from suyton.domain.round.vote_count import record_ballot_tally
 from suyton.domain.rules.award_rules import Ratio, TieRule
 from suyton.domain.sitting import requests as sitting_requests
 from suyton.domain.sitting import tasks as sitting_tasks
-from suyton.domain.sitting.count import record_sitting_tally
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.state import Sitting
+from suyton.domain.sitting.vote_count import record_sitting_tally
 from suyton.domain.units.organisation import Seat
 from tests.domain.cases import (
     MERIT,

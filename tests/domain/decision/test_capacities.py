@@ -6,9 +6,9 @@ from datetime import UTC, date, datetime, timedelta
 import pytest
 
 from suyton.domain import errors
-from suyton.domain.authority import Actor, Appointment, Capacity, Role
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.requests import ReturnForSupplement
+from suyton.domain.roles_and_permissions import Actor, Appointment, Capacity, Role
 from suyton.domain.round.procedure import RoundStage
 from suyton.domain.round.requests import AdoptScores, OpenRound
 from suyton.domain.units.blocs import (
@@ -17,8 +17,8 @@ from suyton.domain.units.blocs import (
     list_active_members,
     set_bloc_leaders_and_members,
 )
-from suyton.domain.units.changes import build_role_scopes
 from suyton.domain.units.derived_roles import derive_bloc_roles, derive_merged_unit_roles
+from suyton.domain.units.lifecycle import build_role_scopes
 from suyton.domain.units.organisation import BlocYear, UnitEnding, UnitHistories, UnitHistory
 from tests.domain import cases
 from tests.domain.cases import BLOC, BODY, NOW, build_act, build_actor

@@ -4,19 +4,19 @@ from dataclasses import replace
 
 from suyton.domain.audit import Entry
 from suyton.domain.ballot.ballot import Candidate
+from suyton.domain.decision.changes_since_reading import hash_decision_content
 from suyton.domain.decision.corrections import apply_corrected_details, correct_recipient
 from suyton.domain.decision.drafting import build_recipients
 from suyton.domain.decision.grant_references import check_change_matches_grant, sync_change_with_grant
 from suyton.domain.decision.procedure import DecisionStage
-from suyton.domain.decision.stale_reads import hash_decision_content
 from suyton.domain.decision.state import CorrectedDetails, Recipient
 from suyton.domain.decision.unusual_facts import list_earlier_acts
 from suyton.domain.nomination.nominee_details import Particulars
-from suyton.domain.nomination.recipient_line import RecipientLine
+from suyton.domain.nomination.printed_recipient_line import RecipientLine
 from suyton.domain.rules.award_rules import SubjectKind
 from suyton.domain.sitting.procedure import TIE_BROKEN
 from suyton.papers.certificate import build_certificate_pages
-from suyton.papers.phrases import build_correction_fields
+from suyton.papers.formatting import build_correction_fields
 from tests.papers.earlier_states import LETTER_OF_A_UNIT, OF_A_PERSON
 from tests.papers.samples import CORRECT, ISSUED, OFFICE_FILE, ON, RULES, SIGNED_AT
 

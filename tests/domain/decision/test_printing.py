@@ -5,11 +5,11 @@ from datetime import UTC, datetime
 
 import pytest
 
-from suyton.domain.authority import Role
 from suyton.domain.decision.issuing import check_may_print_certificates, may_print_certificates
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.state import build_role_scopes
 from suyton.domain.errors import NotAuthorised
+from suyton.domain.roles_and_permissions import Role
 from tests.papers.samples import ISSUED
 from tests.support.people import build_person
 

@@ -4,12 +4,12 @@ from dataclasses import replace
 
 import pytest
 
-from suyton.domain.authority import Appointment, Role
-from suyton.domain.calendar import HANOI
 from suyton.domain.decision.issuing import with_paper_signer_and_capacity
 from suyton.domain.decision.signers import get_signer_on_date
 from suyton.domain.decision.signing_assignments import grant_signing_authority, revoke_assignment
 from suyton.domain.errors import DeadlineInPast, NoLiveAssignment, NotAuthorised, WrongStage
+from suyton.domain.roles_and_permissions import Appointment, Role
+from suyton.domain.working_days import HANOI
 from suyton.wording import Wording
 from tests.domain.cases import DAY, HOUR, NOW, PROVINCE, build_act, build_actor, build_assignment, build_decision
 

@@ -3,10 +3,10 @@
 from datetime import datetime
 from typing import Any
 
-from suyton.domain.authority import Actor
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.possible_acts import Trial
 from suyton.domain.request import Request
+from suyton.domain.roles_and_permissions import Actor
 from tests.domain.cases import build_rulebook
 
 

@@ -5,16 +5,16 @@ from datetime import UTC, date, datetime
 
 import pytest
 
-from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.errors import DayAhead, ReasonMissing, StepNotNeeded, WrongStage
-from suyton.domain.nomination.incidents import CancellationGround, Outcome, RefusalGround
-from suyton.domain.nomination.list_acts import ListAct
+from suyton.domain.nomination.acts_from_other_cases import ListAct
+from suyton.domain.nomination.outcomes_and_incidents import CancellationGround, Outcome, RefusalGround
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.requests import AnswerComplaint, Complain, RecordRecovery, RecordUnitDecision, Refuse
 from suyton.domain.nomination.signalled_acts import record_act_from_other_case
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.nomination.time_limits import artefact_exchange_deadline, complaint_answer_deadline
 from suyton.domain.procedure import Step
+from suyton.domain.roles_and_permissions import SYSTEM_ACTOR, Role
 from suyton.domain.rules.award_rules import Limit
 from tests.domain.cases import SOURCE, apply_request, build_act, build_actor, build_nomination, build_rulebook
 from tests.environments.province import load_rule_packs

@@ -6,7 +6,7 @@ import pytest
 
 from suyton.domain.decision.drafting import check_same_award
 from suyton.domain.errors import MixedAwards, NominationNotReady
-from suyton.domain.nomination.list_acts import build_ballot_candidate, check_all_at_stage
+from suyton.domain.nomination.acts_from_other_cases import build_ballot_candidate, check_all_at_stage
 from suyton.domain.nomination.procedure import NominationStage
 from tests.domain.cases import FLAG, MERIT, build_nomination
 

@@ -6,9 +6,7 @@ from datetime import date
 import pytest
 
 from suyton.domain.errors import AchievementRewarded, InitiativeUsed
-from suyton.domain.nomination.appraisal import build_honour_from_nomination
-from suyton.domain.nomination.procedure import CLOSED_STAGES, NominationStage
-from suyton.domain.nomination.reservations import (
+from suyton.domain.nomination.achievement_reservations import (
     RELEASING_STAGES,
     RESERVING_STAGES,
     Reservation,
@@ -16,6 +14,8 @@ from suyton.domain.nomination.reservations import (
     enters_reserving_stage,
     list_reserved_achievements,
 )
+from suyton.domain.nomination.appraisal import build_honour_from_nomination
+from suyton.domain.nomination.procedure import CLOSED_STAGES, NominationStage
 from tests.domain import cases
 
 CASE = replace(cases.build_nomination(), achievement_id="lu-2023", initiatives=("sk-2", "sk-1", "sk-2"))

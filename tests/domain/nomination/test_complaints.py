@@ -4,16 +4,16 @@ from dataclasses import replace
 
 import pytest
 
-from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.errors import NotAuthorised, WrongStage
 from suyton.domain.nomination import requests as of_nomination
+from suyton.domain.nomination.acts_from_other_cases import ListAct
 from suyton.domain.nomination.candidature import is_ready_for_new_attempt
-from suyton.domain.nomination.incidents import HoldCause, HoldConclusion, RefusalGround
-from suyton.domain.nomination.list_acts import ListAct
+from suyton.domain.nomination.outcomes_and_incidents import HoldCause, HoldConclusion, RefusalGround
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.signalled_acts import record_act_from_other_case
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.nomination.tasks import list_open_tasks
+from suyton.domain.roles_and_permissions import SYSTEM_ACTOR, Role
 from tests.domain.cases import (
     DAY,
     NOW,

@@ -3,12 +3,12 @@
 from dataclasses import replace
 from datetime import timedelta
 
-from suyton.domain.authority import Role
-from suyton.domain.nomination.incidents import HoldCause, HoldConclusion
-from suyton.domain.nomination.list_acts import record_dossier_arrival
+from suyton.domain.nomination.acts_from_other_cases import record_dossier_arrival
+from suyton.domain.nomination.outcomes_and_incidents import HoldCause, HoldConclusion
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.receipt_date import Beginning, read_original_rules_and_arrival, with_rulebook
 from suyton.domain.nomination.requests import CloseHold, OpenHold, SetDayOfReceipt
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.rules.award_rules import CommendationKind, CutOff, SubjectKind
 from tests.domain.cases import DAY, NOW, apply_request, build_actor, build_nomination, build_rulebook
 from tests.environments.province import load_rule_packs

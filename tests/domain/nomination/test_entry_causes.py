@@ -1,9 +1,9 @@
 """An automatic entry on a nomination names the acts that may have caused it."""
 
-from suyton.domain.authority import Role
 from suyton.domain.decision import procedure as decision_procedure
 from suyton.domain.nomination import procedure as nomination_procedure
 from suyton.domain.nomination.history.entry_causes import CAUSING_TAGS, LIST_TAGS_TO_LOAD
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.round import procedure as round_procedure
 from suyton.domain.sitting import procedure as sitting_procedure
 

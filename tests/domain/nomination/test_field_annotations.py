@@ -5,11 +5,10 @@ from datetime import date
 
 from suyton.adapters.persistence.tables.cases import NominationHistoryRow
 from suyton.domain.audit import UNMET_CONDITIONS_FACT, Entry, SealedEntry
-from suyton.domain.authority import Role
 from suyton.domain.nomination import requests as of_nomination
 from suyton.domain.nomination.field_annotations import Past, ReadBy, map_field_disclosures, reset_undisclosed_fields
 from suyton.domain.nomination.history.as_of import rewind_nomination
-from suyton.domain.nomination.incidents import HoldCause, HoldConclusion
+from suyton.domain.nomination.outcomes_and_incidents import HoldCause, HoldConclusion
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.redaction import (
     redact_entry_for_other_units,
@@ -17,6 +16,7 @@ from suyton.domain.nomination.redaction import (
     remove_hold_cause_from_entry,
 )
 from suyton.domain.nomination.state import Nomination, without_personal_data
+from suyton.domain.roles_and_permissions import Role
 from tests.domain.cases import AGENCY, DAY, NOW, apply_request, build_actor, build_document, build_nomination
 
 STANDING_OFFICER = build_actor(Role.STANDING_OFFICER)

@@ -8,8 +8,8 @@ import pytest
 from suyton.adapters.rules import RulePacks
 from suyton.domain.final_check.check import FinalCheck, FinalEvidence
 from suyton.domain.nomination.appraisal import Evidence, build_verdict_audit_facts, judge_nomination_eligibility
+from suyton.domain.record.duplicate_facts import drop_copies
 from suyton.domain.record.fact_acts import FactStanding, RecordedFact
-from suyton.domain.record.fact_copies import drop_copies
 from suyton.domain.record.record import Answer, Honour, Initiative, Rating, RatingLevel, SubjectRecord
 from suyton.domain.rules.award_rules import SubjectKind
 from tests.factories.blanks import MERIT, blank_nomination

@@ -5,18 +5,18 @@ from dataclasses import replace
 import pytest
 
 from suyton.domain import errors
-from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.decision import outgoing_signals as decision_signals
 from suyton.domain.decision.drafting import build_recipients
 from suyton.domain.nomination import requests
-from suyton.domain.nomination.incidents import Complaint, HoldCause, HoldConclusion, RefusalGround
-from suyton.domain.nomination.list_acts import build_ballot_candidate
+from suyton.domain.nomination.acts_from_other_cases import build_ballot_candidate
 from suyton.domain.nomination.notices import NominationNotices
+from suyton.domain.nomination.outcomes_and_incidents import Complaint, HoldCause, HoldConclusion, RefusalGround
 from suyton.domain.nomination.procedure import NominationStage as Stage
 from suyton.domain.nomination.signalled_acts import record_act_from_other_case
 from suyton.domain.nomination.state import carry_over_from_withdrawn_case
 from suyton.domain.nomination.tasks import list_open_tasks
 from suyton.domain.procedure import Act
+from suyton.domain.roles_and_permissions import SYSTEM_ACTOR, Role
 from suyton.domain.round.outgoing_signals import build_called_off_act
 from suyton.domain.round.procedure import RoundStage
 from suyton.domain.round.state import has_gone_on_without

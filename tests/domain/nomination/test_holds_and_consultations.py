@@ -8,18 +8,18 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from suyton.domain import errors
-from suyton.domain.authority import SYSTEM_ACTOR, Role
-from suyton.domain.calendar import deadline_in_working_days
 from suyton.domain.nomination import requests as of_nomination
-from suyton.domain.nomination.incidents import AgencyAnswer, HoldCause, HoldConclusion
-from suyton.domain.nomination.list_acts import record_agency_silence, record_dossier_arrival
+from suyton.domain.nomination.acts_from_other_cases import record_agency_silence, record_dossier_arrival
+from suyton.domain.nomination.outcomes_and_incidents import AgencyAnswer, HoldCause, HoldConclusion
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.state import Clock, Nomination
 from suyton.domain.nomination.tasks import list_open_tasks
 from suyton.domain.nomination.time_limits import pause_clock, resume_clock
+from suyton.domain.roles_and_permissions import SYSTEM_ACTOR, Role
 from suyton.domain.rules.award_rules import CommendationKind, CutOff
 from suyton.domain.rules.policies import Silence
 from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.working_days import deadline_in_working_days
 from tests.domain.cases import (
     AGENCY,
     DAY,

@@ -4,7 +4,6 @@ from dataclasses import replace
 
 import pytest
 
-from suyton.domain.authority import SYSTEM_ACTOR, Actor, Role
 from suyton.domain.errors import DossierIncomplete, NotAuthorised, WrongStage
 from suyton.domain.nomination.dossier import check_dossier_complete
 from suyton.domain.nomination.procedure import CLOSED_STAGES, NominationAct, NominationStage
@@ -13,6 +12,7 @@ from suyton.domain.nomination.state import Nomination, build_nomination_id
 from suyton.domain.nomination.tasks import list_open_tasks
 from suyton.domain.nomination.transitions import apply_nomination_act
 from suyton.domain.procedure import Act, Change
+from suyton.domain.roles_and_permissions import SYSTEM_ACTOR, Actor, Role
 from suyton.domain.rules.award_rules import Ground
 from tests.domain.cases import (
     BODY,

@@ -5,13 +5,13 @@ from datetime import timedelta
 
 import pytest
 
-from suyton.domain.authority import Role
 from suyton.domain.errors import ObjectionOpen, ObjectionPeriodOpen, PublicationNeeded, StepMissing, StepNotNeeded
-from suyton.domain.nomination.incidents import Publication
-from suyton.domain.nomination.list_acts import record_dossier_arrival
+from suyton.domain.nomination.acts_from_other_cases import record_dossier_arrival
+from suyton.domain.nomination.outcomes_and_incidents import Publication
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.redaction import redact_for_own_unit
 from suyton.domain.nomination.requests import AnswerObjection, InviteObjections, PassAppraisal, RecordObjection
+from suyton.domain.roles_and_permissions import Role
 from tests.domain.cases import NOW, apply_request, build_actor, build_nomination, build_rulebook
 
 STANDING_OFFICER = build_actor(Role.STANDING_OFFICER)

@@ -6,13 +6,13 @@ import pytest
 from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
-from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.errors import CaseHeld
-from suyton.domain.nomination.incidents import Hold, HoldCause, HoldConclusion
+from suyton.domain.nomination.outcomes_and_incidents import Hold, HoldCause, HoldConclusion
 from suyton.domain.nomination.procedure import CLOSED_STAGES, NominationAct, NominationStage
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.nomination.transitions import ACTS_BLOCKED_BY_HOLD, apply_nomination_act
 from suyton.domain.procedure import Act
+from suyton.domain.roles_and_permissions import SYSTEM_ACTOR, Role
 from suyton.domain.rules.award_rules import Station
 from tests.domain.cases import NOW, build_actor, build_nomination
 from tests.domain.nomination.strategies import routes

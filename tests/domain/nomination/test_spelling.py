@@ -5,13 +5,13 @@ from dataclasses import replace
 import pytest
 
 from suyton.domain import errors
-from suyton.domain.authority import Role
 from suyton.domain.nomination.appraisal import build_nomination_subject
 from suyton.domain.nomination.history.as_of import rewind_nomination
 from suyton.domain.nomination.nominee_details import Particulars
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.requests import CorrectSpelling, Resubmit, ReturnForSupplement
 from suyton.domain.nomination.state import carry_over_from_withdrawn_case, without_personal_data
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.rules.award_rules import SubjectKind
 from tests.domain.cases import DAY, NOW, apply_request, build_actor, build_nomination
 

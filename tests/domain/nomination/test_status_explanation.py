@@ -8,9 +8,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from suyton.domain.audit import Entry
-from suyton.domain.authority import Role
-from suyton.domain.calendar import deadline_in_working_days, to_local_date
-from suyton.domain.nomination.incidents import AgencyAnswer, Consultation, Hold, HoldCause, Lateness
+from suyton.domain.nomination.outcomes_and_incidents import AgencyAnswer, Consultation, Hold, HoldCause, Lateness
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.nomination.status_explanation import (
@@ -24,6 +22,7 @@ from suyton.domain.nomination.status_explanation import (
     map_station_exit_times,
 )
 from suyton.domain.nomination.tasks import list_open_tasks
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.rules.award_rules import (
     LAST_STATION_BY_AUTHORITY,
     Citation,
@@ -34,6 +33,7 @@ from suyton.domain.rules.award_rules import (
     Limit,
     Station,
 )
+from suyton.domain.working_days import deadline_in_working_days, to_local_date
 from suyton.wording import LANGUAGES, Wording
 from tests.domain.cases import DAY, NOW, UNIT, build_award_rule, build_nomination, build_rulebook
 from tests.domain.nomination.strategies import routes

@@ -4,7 +4,6 @@ from datetime import date
 
 import pytest
 
-from suyton.domain.authority import Role
 from suyton.domain.errors import FactInvalid, NotAuthorised, ReasonMissing, WrongStage
 from suyton.domain.record.fact_acts import (
     FactStanding,
@@ -34,6 +33,7 @@ from suyton.domain.record.record import (
     get_fact_kind,
     get_fact_year,
 )
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.rules.award_rules import Ratio
 from tests.domain.cases import NOW, build_act, build_actor, subject
 

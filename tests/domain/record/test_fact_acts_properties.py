@@ -7,10 +7,10 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from suyton.domain.authority import Role
 from suyton.domain.errors import WrongStage
 from suyton.domain.record.fact_acts import FactStanding, build_subject_record, confirm_fact, declare_fact, strike_fact
 from suyton.domain.record.record import Discipline, Initiative, Rating, RatingLevel
+from suyton.domain.roles_and_permissions import Role
 from tests.domain.cases import build_act, build_actor, subject
 
 SUBJECT = subject()

@@ -5,24 +5,24 @@ from dataclasses import replace
 
 import pytest
 
-from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.ballot.ballot import Candidate, Choice, tally_ballot
 from suyton.domain.errors import WrongStage
-from suyton.domain.nomination.incidents import HoldCause
-from suyton.domain.nomination.list_acts import AddressedAct, ListAct
+from suyton.domain.nomination.acts_from_other_cases import AddressedAct, ListAct
+from suyton.domain.nomination.outcomes_and_incidents import HoldCause
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.requests import AnswerComplaint, Complain, OpenHold
 from suyton.domain.nomination.signalled_acts import record_act_from_other_case
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.nomination.tasks import list_open_tasks
+from suyton.domain.roles_and_permissions import SYSTEM_ACTOR, Role
 from suyton.domain.round import ballot as round_ballot
 from suyton.domain.round import outgoing_signals
-from suyton.domain.round.count import record_ballot_tally
 from suyton.domain.round.procedure import RoundStage
 from suyton.domain.round.requests import OpenBallot, ReportRound
 from suyton.domain.round.state import BlocRound
+from suyton.domain.round.vote_count import record_ballot_tally
 from suyton.domain.sitting.minutes import build_round_minutes
-from suyton.domain.unsent_messages import list_unsent_acts_of_round
+from suyton.domain.upgrade_message_recovery import list_unsent_acts_of_round
 from tests.domain.cases import (
     DAY,
     FLAG,

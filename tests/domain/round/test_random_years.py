@@ -14,7 +14,7 @@ import pytest
 from suyton.domain.errors import DomainError
 from suyton.domain.nomination.procedure import NominationStage as S
 from suyton.domain.round.procedure import RoundStage
-from suyton.domain.round.quota_places import count_free_places
+from suyton.domain.round.result_explanations import count_free_places
 from suyton.domain.rules.award_rules import TieRule
 from tests.domain.cases import FLAG, MERIT, UNITS
 from tests.domain.round.bloc_at_work import BlocAtWork

@@ -7,8 +7,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from suyton.domain.authority import Role
 from suyton.domain.errors import DifferenceUnexplained, ScoreOutOfRange
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.round import scores
 from suyton.domain.round.score_table import ScoreLine, SheetKind, list_top_scoring_units, sort_by_adopted_score
 from tests.domain import cases

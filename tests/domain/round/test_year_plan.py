@@ -5,8 +5,8 @@ from datetime import UTC, datetime
 
 import pytest
 
-from suyton.domain.authority import Role
 from suyton.domain.errors import AwardUnknown, NotAuthorised, PlanNeeded
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.round.requests import LaunchYear, OpenRound, Register, ReviewYear
 from suyton.domain.round.state import BlocRound
 from suyton.domain.round.tasks import list_open_tasks

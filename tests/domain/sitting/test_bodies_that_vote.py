@@ -4,15 +4,15 @@ from dataclasses import replace
 
 import pytest
 
-from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.ballot.ballot import Tally
 from suyton.domain.errors import NoSeats, NotForThisBody, ReasonMissing
-from suyton.domain.nomination.list_acts import check_all_routed_to_review_body
+from suyton.domain.nomination.acts_from_other_cases import check_all_routed_to_review_body
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.domain.round.count import record_ballot_tally
+from suyton.domain.roles_and_permissions import SYSTEM_ACTOR, Role
 from suyton.domain.round.procedure import RoundAct, RoundStage
 from suyton.domain.round.requests import OpenBallot, ReportRound
 from suyton.domain.round.state import may_unit_be_candidate
+from suyton.domain.round.vote_count import record_ballot_tally
 from suyton.domain.rules.award_rules import Ratio, Station
 from suyton.domain.rules.rulebook import CandidateRule
 from suyton.domain.sitting.procedure import SittingStage

@@ -9,8 +9,8 @@ from dataclasses import replace
 import pytest
 
 from suyton.domain import errors
-from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.ballot.ballot import Choice, Turnout, Voter
+from suyton.domain.roles_and_permissions import SYSTEM_ACTOR
 from suyton.domain.rules.award_rules import VoteBy
 from suyton.domain.rules.policies import Unreturned
 from suyton.domain.sitting import agenda_items, vote_entitlement

@@ -11,14 +11,14 @@ from itertools import product
 import pytest
 
 from suyton.domain import errors
-from suyton.domain.authority import SYSTEM_ACTOR, Actor
 from suyton.domain.ballot.ballot import Choice, tally_ballot
+from suyton.domain.roles_and_permissions import SYSTEM_ACTOR, Actor
 from suyton.domain.sitting import outgoing_signals
 from suyton.domain.sitting import requests as of_sitting
-from suyton.domain.sitting.count import record_missed_vote_quorum, record_sitting_tally, void_undecryptable_vote
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.state import Aside, Sitting
 from suyton.domain.sitting.tasks import list_open_tasks
+from suyton.domain.sitting.vote_count import record_missed_vote_quorum, record_sitting_tally, void_undecryptable_vote
 from suyton.domain.units.organisation import Council, Seat
 from tests.domain.cases import (
     DAY,

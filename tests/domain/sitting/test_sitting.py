@@ -9,19 +9,19 @@ from dataclasses import replace
 import pytest
 
 from suyton.domain import errors
-from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.ballot.ballot import Choice, Tally, tally_ballot
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.procedure import Step
+from suyton.domain.roles_and_permissions import SYSTEM_ACTOR, Role
 from suyton.domain.rules.award_rules import Station
 from suyton.domain.sitting import ballot as sitting_ballot
 from suyton.domain.sitting import requests as of_sitting
 from suyton.domain.sitting.attendance import compute_attendance_quorum
-from suyton.domain.sitting.count import record_missed_vote_quorum, record_sitting_tally
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.state import Aside, Sitting
 from suyton.domain.sitting.tasks import list_open_tasks
+from suyton.domain.sitting.vote_count import record_missed_vote_quorum, record_sitting_tally
 from suyton.domain.sitting.withdrawals import take_withdrawn_item_off_agenda
 from tests.domain.cases import (
     COUNCIL,

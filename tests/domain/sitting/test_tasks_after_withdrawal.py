@@ -8,8 +8,8 @@ from dataclasses import replace
 
 import pytest
 
-from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.ballot.paper_count import PaperVotes
+from suyton.domain.roles_and_permissions import SYSTEM_ACTOR
 from suyton.domain.sitting import requests
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.tasks import list_open_tasks

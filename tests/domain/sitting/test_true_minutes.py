@@ -5,10 +5,10 @@ from dataclasses import replace
 import pytest
 
 from suyton.domain import errors
-from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.ballot.paper_count import PaperVotes
+from suyton.domain.roles_and_permissions import SYSTEM_ACTOR
 from suyton.domain.rules.award_rules import AwardCategory
-from suyton.domain.sitting import count, requests
+from suyton.domain.sitting import requests, vote_count
 from suyton.domain.sitting.tasks import list_open_tasks
 from suyton.domain.sitting.withdrawals import record_withdrawal
 from tests.domain.ballot.paper_counts import ENTRY, STANDING_OFFICER
@@ -37,7 +37,7 @@ def withdraw(sitting, nomination_id):
 def confirm(sitting):
     request = requests.ConfirmPaperCount(STANDING_OFFICER, sitting.paper_counts[-1].ballot_id)
     voting = apply_request(sitting, request, RULES).state
-    return count.record_result(voting, count.tally_paper_votes(voting, RULES), build_act(SYSTEM_ACTOR)).state
+    return vote_count.record_result(voting, vote_count.tally_paper_votes(voting, RULES), build_act(SYSTEM_ACTOR)).state
 
 
 def test_a_winner_that_withdraws_before_the_confirmation_leaves_its_place_empty():

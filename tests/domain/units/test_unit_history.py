@@ -7,8 +7,8 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from suyton.domain import errors
-from suyton.domain.authority import Role
-from suyton.domain.units import changes as unit_changes
+from suyton.domain.roles_and_permissions import Role
+from suyton.domain.units import lifecycle as unit_changes
 from suyton.domain.units.organisation import UnitEnding, UnitHistories, UnitHistory, UnitName
 from tests.domain.cases import BODY, build_act, build_actor
 

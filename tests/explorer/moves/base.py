@@ -4,9 +4,9 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from datetime import timedelta
 
-from suyton.domain.authority import Role
 from suyton.domain.procedure import Case
 from suyton.domain.request import Request
+from suyton.domain.roles_and_permissions import Role
 from tests.domain.cases import build_actor, build_document
 from tests.explorer.world import MAIN
 

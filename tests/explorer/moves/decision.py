@@ -3,13 +3,13 @@
 from dataclasses import replace
 from functools import partial
 
-from suyton.domain.authority import Role
 from suyton.domain.decision import issuing, requests
 from suyton.domain.decision.drafting import build_change_recipients, build_recipients, choose_grant_or_forward
 from suyton.domain.decision.procedure import DecisionAct, DecisionStage
 from suyton.domain.decision.state import DecisionKind
-from suyton.domain.nomination.incidents import CancellationGround
+from suyton.domain.nomination.outcomes_and_incidents import CancellationGround
 from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.roles_and_permissions import Role
 from tests.domain import cases
 from tests.explorer.moves.base import CHAIRMAN, CLERK, SCAN, SIGNER, STANDING_OFFICER, by_user, by_workflow
 

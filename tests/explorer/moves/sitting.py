@@ -5,9 +5,9 @@ from functools import partial
 
 from suyton.domain.ballot import paper_count, ties
 from suyton.domain.ballot.ballot import Choice
-from suyton.domain.nomination.list_acts import build_ballot_candidate
+from suyton.domain.nomination.acts_from_other_cases import build_ballot_candidate
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.domain.sitting import agenda_items, count, requests
+from suyton.domain.sitting import agenda_items, requests, vote_count
 from suyton.domain.sitting.procedure import SittingAct, SittingStage
 from suyton.domain.sitting.state import Aside
 from tests.domain import cases
@@ -137,17 +137,17 @@ def _list_paper_count_moves(world, case):
 
 def _list_counts(world, case):
     for tally, name in _list_tallies(case, world.rulebook, world.now):
-        record = partial(count.record_result, case, tally, count.build_result_act(case, tally, world.now))
+        record = partial(vote_count.record_result, case, tally, vote_count.build_result_act(case, tally, world.now))
         yield by_workflow(case, SittingAct.CONCLUDE, record, name)
 
 
 def _list_tallies(case, rulebook, now):
-    if from_paper := count.tally_paper_votes(case, rulebook):
+    if from_paper := vote_count.tally_paper_votes(case, rulebook):
         yield from_paper, "from paper"
     elif not agenda_items.is_item_by_item(case):
-        yield from votes.list_tallies(count.build_count(case, rulebook, now))
+        yield from votes.list_tallies(vote_count.build_count(case, rulebook, now))
     elif not agenda_items.list_items_without_closed_vote(case):
-        boxes = {vote.nomination_id: count.build_item_count(case, vote, rulebook, now) for vote in case.item_votes}
+        boxes = {vote.nomination_id: vote_count.build_item_count(case, vote, rulebook, now) for vote in case.item_votes}
         for chosen, name in votes.list_choices(case.agenda):
             tallies = {id_: votes.tally_votes(box, chosen) for id_, box in boxes.items()}
-            yield count.merge_counted_items(case, tallies, rulebook), name
+            yield vote_count.merge_counted_items(case, tallies, rulebook), name

@@ -2,7 +2,7 @@
 
 from datetime import datetime
 
-from suyton.domain.calendar import HANOI
+from suyton.domain.working_days import HANOI
 
 NEW_PERSON = {
     "login": "nguyen.thi.lan",

@@ -8,7 +8,7 @@ import re
 import pytest
 from sqlalchemy import text
 
-from suyton.domain.consistency import remedies
+from suyton.domain.consistency import repair_instructions
 from suyton.version import VERSION
 from tests.pages.signing_in import sign_in
 
@@ -51,9 +51,13 @@ async def test_a_violated_invariant_is_shown_with_its_repair(visitor, populated)
 
 
 def test_every_remedy_is_worded(app):
-    named = {getattr(remedies, name) for name in dir(remedies) if name.isupper() and name != "REMEDY_CODES"}
-    assert named == set(remedies.REMEDY_CODES)
-    for code in remedies.REMEDY_CODES.values():
+    named = {
+        getattr(repair_instructions, name)
+        for name in dir(repair_instructions)
+        if name.isupper() and name != "REMEDY_CODES"
+    }
+    assert named == set(repair_instructions.REMEDY_CODES)
+    for code in repair_instructions.REMEDY_CODES.values():
         assert "{" not in app.state.container.wording.format_message("vi", f"remedy.{code}", code="3fa29c01d7")
 
 

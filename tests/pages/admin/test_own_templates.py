@@ -13,7 +13,7 @@ import pytest
 from temporalio.client import Client
 
 from api.app import create_app
-from suyton.adapters.documents.store import FolderStore
+from suyton.adapters.documents.folder_store import FolderStore
 from suyton.settings import Settings
 from tests.environments.province import load_rule_packs
 from tests.factories.registrar import Registrar

@@ -9,7 +9,7 @@ from playwright.async_api import Browser, CDPSession, Page, expect
 from sqlalchemy import text
 
 from suyton.adapters.persistence.database import Database
-from suyton.domain.authority import Role
+from suyton.domain.roles_and_permissions import Role
 from tests.environments.browser import open_window, serve_app
 from tests.environments.province import PASSWORD
 from tests.factories.databases import set_up_province

@@ -10,8 +10,8 @@ from urllib.parse import urlsplit
 import httpx
 import pytest
 
-from suyton.domain.authority import Appointment, Role
-from suyton.domain.calendar import HANOI
+from suyton.domain.roles_and_permissions import Appointment, Role
+from suyton.domain.working_days import HANOI
 from tests.environments.province import PASSWORD
 from tests.pages.admin.new_person import NEW_PERSON
 from tests.pages.page_reading import open_page, read_page

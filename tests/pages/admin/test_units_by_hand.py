@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from suyton.domain.calendar import HANOI
+from suyton.domain.working_days import HANOI
 from tests.environments.browser import serve_app
 from tests.factories.registrar import Registrar
 from tests.pages.browser_user import open_browser_as

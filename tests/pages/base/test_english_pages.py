@@ -12,7 +12,7 @@ import pytest
 from sqlalchemy import MetaData, select
 
 from suyton.adapters.persistence.database import Database
-from suyton.wording.stored_reasons import parse_system_written_reason
+from suyton.wording.system_reason_parsing import parse_system_written_reason
 from tests.pages.page_checks import PAGES
 from tests.pages.page_reading import VOID
 from tests.pages.signing_in import sign_in

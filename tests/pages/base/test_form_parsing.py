@@ -11,7 +11,7 @@ from pydantic import TypeAdapter, ValidationError
 from starlette.datastructures import FormData, UploadFile
 
 from api.pages.base.form_parsing import Form, FormError, FormErrors, read_fields_collecting_errors, to_safe_local_path
-from api.pages.base.receipts import receipt_from_cookie, receipt_to_cookie
+from api.pages.base.receipt_cookie import receipt_from_cookie, receipt_to_cookie
 from api.schemas.fields import Count, Day, Moment, Points, Text
 from api.web.templating import serialize_file_reference_to_json
 from suyton.domain.audit import Receipt

@@ -9,7 +9,7 @@ from datetime import UTC, datetime
 import pytest
 
 from api.pages.base.menu import build_menu
-from suyton.domain.authority import Actor, Appointment, Role
+from suyton.domain.roles_and_permissions import Actor, Appointment, Role
 from tests.pages.signing_in import open_as
 
 pytestmark = pytest.mark.slow

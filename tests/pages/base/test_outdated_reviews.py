@@ -9,8 +9,8 @@ from decimal import Decimal
 
 import pytest
 
-from suyton.domain.calendar import HANOI
 from suyton.domain.features.exemplars.requests import ReportUptake
+from suyton.domain.working_days import HANOI
 from tests.api.callers import read_problem, sign_in_client
 from tests.factories.blanks import MERIT
 from tests.factories.populated import AWARDED, MODEL, UNIT_WITHOUT_SHEET

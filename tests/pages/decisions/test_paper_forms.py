@@ -8,14 +8,14 @@ from dataclasses import replace
 
 import pytest
 
-from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.ballot.ballot import AwardBallotRule, Ballot, Candidate, Choice, LineResult, Tally, TallyLine, Voter
+from suyton.domain.roles_and_permissions import SYSTEM_ACTOR, Role
 from suyton.domain.round import requests as of_round
-from suyton.domain.round.count import record_ballot_tally
+from suyton.domain.round.vote_count import record_ballot_tally
 from suyton.domain.rules.award_rules import PaperForm
 from suyton.domain.sitting import requests as of_sitting
-from suyton.domain.sitting.count import record_sitting_tally
 from suyton.domain.sitting.procedure import SittingStage
+from suyton.domain.sitting.vote_count import record_sitting_tally
 from suyton.wording import Wording
 from tests.factories.blanks import FLAG, MERIT
 from tests.factories.registrar import Registrar

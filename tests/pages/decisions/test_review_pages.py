@@ -7,11 +7,11 @@ import pytest
 
 from suyton.adapters.persistence.queries.visibility import EVERYTHING
 from suyton.domain import errors
-from suyton.domain.authority import Appointment, Role
+from suyton.domain.decision.draft_review import DraftReview, ReviewStep
 from suyton.domain.decision.requests import ClearDraft, ReturnDraft, WordMerit
-from suyton.domain.decision.review import DraftReview, ReviewStep
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.time_limits import find_max_time_at_stage
+from suyton.domain.roles_and_permissions import Appointment, Role
 from tests.api.callers import sign_in_client
 from tests.factories.blanks import MERIT
 from tests.pages.decisions.stored_drafts import FLOOD, HOUSING, HUONG, SIGNER, store_draft

@@ -18,8 +18,8 @@ import pytest
 from pypdf import PdfReader
 
 from suyton.adapters.persistence.database import Database
-from suyton.domain.calendar import HANOI, format_official_date
-from suyton.domain.decision.certificates import seal_holder_id
+from suyton.domain.decision.signing_certificates import seal_holder_id
+from suyton.domain.working_days import HANOI, format_official_date
 from suyton.ports.documents import DATE, NUMBER, SEAL, SIGNATURE
 from tests.api.callers import (
     API,

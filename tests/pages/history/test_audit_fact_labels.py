@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from api.pages.base.formatting import PageFormatter
-from suyton.domain.nomination.incidents import (
+from suyton.domain.nomination.outcomes_and_incidents import (
     AgencyAnswer,
     CancellationGround,
     HoldCause,

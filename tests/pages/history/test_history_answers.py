@@ -14,8 +14,8 @@ import pytest
 from openpyxl import load_workbook
 
 from api.pages.history.filters import TAGS_BY_ACTION
-from suyton.domain.calendar import HANOI
 from suyton.domain.record.record import Honour
+from suyton.domain.working_days import HANOI
 from suyton.wording import Wording
 from tests.factories.blanks import MERIT
 from tests.factories.people_office import NAME, PeopleOffice
@@ -224,7 +224,7 @@ async def test_asking_about_tampering_gives_the_last_integrity_check(visitor, po
 
 @pytest.mark.parametrize(("login", "status", "checks"), [("kiem-toan", 303, 1), ("so-noi-vu", 404, 0)])
 async def test_only_the_auditor_starts_a_check(visitor, monkeypatch, login, status, checks):
-    monkeypatch.setattr("api.pages.history.history.start_verification_now", start := AsyncMock())
+    monkeypatch.setattr("api.pages.history.audit_log_page.start_verification_now", start := AsyncMock())
     await sign_in(visitor, login)
     fields = {"csrf": await fetch_csrf_token(visitor), "act": "check_log", "key": "k"}
     assert ((await visitor.post("/history/check", data=fields)).status_code, start.await_count) == (status, checks)

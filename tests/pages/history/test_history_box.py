@@ -12,7 +12,7 @@ from urllib.parse import parse_qsl
 import pytest
 
 from api.pages.history.filters import TAGS_BY_ACTION
-from suyton.domain.calendar import to_local_date
+from suyton.domain.working_days import to_local_date
 from tests.pages.page_reading import join_html_lines, read_page
 from tests.pages.signing_in import sign_in
 

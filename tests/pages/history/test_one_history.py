@@ -11,8 +11,8 @@ import pytest
 from sqlalchemy import update
 
 from suyton.adapters.persistence.tables.audit_log import EntryRow
-from suyton.domain.calendar import HANOI
 from suyton.domain.record.record import Attestation, Discipline
+from suyton.domain.working_days import HANOI
 from tests.factories.blanks import FLAG, MERIT
 from tests.pages.page_reading import join_html_lines, read_page
 from tests.pages.signing_in import sign_in

@@ -11,7 +11,6 @@ from decimal import Decimal
 import pytest
 
 from suyton.adapters.persistence.queries.nomination_filters import NominationFilter
-from suyton.domain.calendar import HANOI
 from suyton.domain.decision.drafting import build_recipients
 from suyton.domain.decision.requests import Draft, SendBack
 from suyton.domain.decision.state import DecisionKind
@@ -20,6 +19,7 @@ from suyton.domain.procedure import Act
 from suyton.domain.round.requests import SubmitSelfScore
 from suyton.domain.sitting.requests import ExtendSitting
 from suyton.domain.units.organisation import Unit, UnitName
+from suyton.domain.working_days import HANOI
 from tests.factories.blanks import FLAG, MERIT, blank_decision
 from tests.factories.registrar import Registrar
 from tests.pages.page_reading import open_page

@@ -16,9 +16,9 @@ from api.pages.base.context import PageContext
 from api.pages.base.demo_guide import list_demo_roles
 from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.cli.serve import describe_demonstration
-from suyton.demo import keys
-from suyton.demo.province import DEMO_PROVINCE_FILES
-from suyton.domain.authority import Role
+from suyton.demo import signing_keys
+from suyton.demo.province_loading import DEMO_PROVINCE_FILES
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.task import Task
 from tests.architecture.source import PRODUCT, list_sources
 from tests.environments.province import PASSWORD
@@ -62,7 +62,7 @@ def test_only_suyton_serve_declares_a_demonstration_and_only_for_its_own_provinc
     assert describe_demonstration("", "", populated.database) is None
     assert {
         describe_demonstration(province_id, "", populated.database).password for province_id in DEMO_PROVINCE_FILES
-    } == {keys.PASSWORD}
+    } == {signing_keys.PASSWORD}
 
 
 @pytest.mark.usefixtures("demonstration")
@@ -91,7 +91,10 @@ def test_the_front_page_asks_to_end_a_movement_only_when_its_time_is_up(app, mon
 @pytest.mark.usefixtures("demonstration")
 async def test_the_signer_is_told_the_pin(visitor):
     # In English: "the PIN is"
-    assert f"mã PIN là {keys.PASSWORD}" in (await open_as(visitor, "pho-chu-tich", "/signing?decision_id=d-1")).words
+    assert (
+        f"mã PIN là {signing_keys.PASSWORD}"
+        in (await open_as(visitor, "pho-chu-tich", "/signing?decision_id=d-1")).words
+    )
 
 
 async def test_the_tour_offers_no_decision_but_its_own(visitor, populated, monkeypatch):

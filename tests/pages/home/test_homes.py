@@ -15,9 +15,9 @@ import pytest
 from openpyxl import load_workbook
 
 from suyton.adapters.persistence.queries.visibility import EVERYTHING
-from suyton.domain.calendar import HANOI
 from suyton.domain.nomination.requests import Consult
 from suyton.domain.units.organisation import UnitName
+from suyton.domain.working_days import HANOI
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import open_as, sign_in
 from tests.support.in_process import build_app, open_http_client

@@ -10,7 +10,7 @@ import pytest
 from jsonschema import Draft202012Validator
 from openapi_spec_validator import validate
 
-from api.web.swagger import EXAMPLE_PAPERS, ROUTE_SECTIONS, TOKEN_PATH
+from api.web.swagger_examples import EXAMPLE_PAPERS, ROUTE_SECTIONS, TOKEN_PATH
 from suyton.wording import Wording
 from tests.api.callers import API, sign_in_client
 from tests.architecture.source import ROOT

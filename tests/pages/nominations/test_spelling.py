@@ -6,7 +6,7 @@ from datetime import UTC, datetime
 import httpx
 import pytest
 
-from suyton.domain.calendar import to_local_date
+from suyton.domain.working_days import to_local_date
 from tests.api.callers import read_problem, sign_in_client
 from tests.api.nominations.stages import STANDING_BODY, UNIT, advance_nomination, create_nomination_at
 from tests.pages.page_reading import drop_file_fields, open_page, open_review, read_page, submit_form

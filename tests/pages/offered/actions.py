@@ -12,7 +12,7 @@ from urllib.parse import urljoin
 
 import httpx
 
-from suyton.domain.calendar import HANOI
+from suyton.domain.working_days import HANOI
 from tests.environments.form_routes import match_route
 from tests.pages.offered.answers import ANSWERS, KEEP, NOT_STORED, Answer
 from tests.pages.page_reading import Control, FormRead, PageRead, open_page, read_page

@@ -4,7 +4,7 @@ from collections.abc import Callable
 from datetime import datetime, timedelta
 from types import EllipsisType
 
-from suyton.domain.calendar import HANOI
+from suyton.domain.working_days import HANOI
 
 Answer = str | list[str] | int | slice | EllipsisType | Callable[[int], str]
 """Texts to type or choose, the positions of options, or a function of a number that no other field gets."""

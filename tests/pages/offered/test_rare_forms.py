@@ -10,7 +10,7 @@ from unittest.mock import AsyncMock
 import pytest
 from sqlalchemy import update
 
-from api.web.auth.identity import SESSION_COOKIE
+from api.web.auth.authentication import SESSION_COOKIE
 from suyton.adapters.persistence.accounts.credentials import hash_secret
 from suyton.adapters.persistence.accounts.passkeys import Passkey
 from suyton.adapters.persistence.tables.organisation import SessionRow, UnitRow
@@ -67,7 +67,7 @@ async def test_a_saved_page_is_dropped(visitor):
 
 @pytest.mark.completes("/history/check")
 async def test_the_auditor_starts_a_check_from_the_home_page(visitor, monkeypatch):
-    monkeypatch.setattr("api.pages.history.history.start_verification_now", start := AsyncMock())
+    monkeypatch.setattr("api.pages.history.audit_log_page.start_verification_now", start := AsyncMock())
     await sign_in(visitor, "kiem-toan")
     await complete_form(visitor, "/tasks", "check_log")
     start.assert_awaited_once()

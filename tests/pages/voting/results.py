@@ -2,8 +2,8 @@
 
 from dataclasses import replace
 
-from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.nomination.signalled_acts import record_act_from_other_case
+from suyton.domain.roles_and_permissions import SYSTEM_ACTOR
 
 
 def pass_on_results(registrar, acts):

@@ -9,7 +9,7 @@ from decimal import Decimal
 
 import pytest
 
-from api.web.auth.identity import LANGUAGE_COOKIE
+from api.web.auth.authentication import LANGUAGE_COOKIE
 from suyton.domain.round.score_table import FinalSheet, SheetLine
 from tests.factories.populated import (
     LEADER_LOGIN,

@@ -5,13 +5,13 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 
-from suyton.domain.authority import Role
-from suyton.domain.calendar import HANOI
 from suyton.domain.nomination.notices import NominationNotices
 from suyton.domain.nomination.requests import ReturnForSupplement
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.round.ballot import list_returned_dossiers_missing_vote
 from suyton.domain.round.notices import RoundNotices
 from suyton.domain.round.requests import OpenBallot
+from suyton.domain.working_days import HANOI
 from suyton.wording.wording import Wording
 from tests.environments.province import load_rule_packs
 from tests.factories.blanks import MERIT

@@ -6,7 +6,7 @@ from io import BytesIO
 import pytest
 
 from api.pages.base.form_parsing import FormError, parse_score
-from api.pages.rounds.score_tables import (
+from api.pages.rounds.score_table_editor import (
     check_criterion_codes_unique,
     convert_table_to_rows,
     index_criterion_kinds,

@@ -10,11 +10,11 @@ from datetime import timedelta
 import pytest
 
 from api.pages.base.context import RECEIPT_COOKIE
-from suyton.domain.authority import Role
-from suyton.domain.calendar import HANOI
 from suyton.domain.notices import Notice
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.sitting.change_notices import build_sitting_notice_facts
 from suyton.domain.sitting.procedure import SittingStage
+from suyton.domain.working_days import HANOI
 from suyton.wording import Wording
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import open_as, sign_in

@@ -10,7 +10,7 @@ from datetime import timedelta
 
 import pytest
 
-from suyton.domain.nomination.incidents import HoldCause, HoldConclusion
+from suyton.domain.nomination.outcomes_and_incidents import HoldCause, HoldConclusion
 from suyton.domain.nomination.requests import CloseHold, OpenHold
 from suyton.domain.request import get_request_name
 from suyton.domain.sitting.requests import Postpone, RecordPresence, TakeBackSittingAct

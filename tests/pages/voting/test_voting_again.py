@@ -8,17 +8,17 @@ from dataclasses import replace
 
 import pytest
 
-from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.ballot.ballot import Choice, LineResult, tally_ballot
-from suyton.domain.nomination import incidents
-from suyton.domain.nomination.list_acts import build_ballot_candidate
+from suyton.domain.nomination import outcomes_and_incidents
+from suyton.domain.nomination.acts_from_other_cases import build_ballot_candidate
 from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.nomination.requests import AnswerComplaint, Complain
+from suyton.domain.roles_and_permissions import SYSTEM_ACTOR
 from suyton.domain.round import ballot as round_ballot
 from suyton.domain.round import requests as of_round
-from suyton.domain.round.count import record_ballot_tally
 from suyton.domain.round.procedure import RoundStage
 from suyton.domain.round.state import BlocRound, Quota
+from suyton.domain.round.vote_count import record_ballot_tally
 from tests.factories.blanks import FLAG, MERIT
 from tests.factories.registrar import Registrar
 from tests.pages.form_requests import SOON, SOON_UTC
@@ -34,7 +34,7 @@ def void_ballot(registrar: Registrar, round_: BlocRound) -> BlocRound:
     """One unit alone has voted."""
     box = round_ballot.build_bloc_ballot(round_, registrar.rulebook)
     tally = tally_ballot(box, [{candidate.nomination_id: Choice.YES for candidate in box.slate}])
-    act = registrar.build_act(SYSTEM_ACTOR, incidents.format_quorum_missed_reason(tally))
+    act = registrar.build_act(SYSTEM_ACTOR, outcomes_and_incidents.format_quorum_missed_reason(tally))
     return registrar.record_and_reload(record_ballot_tally(round_, tally, act))
 
 

@@ -2,8 +2,8 @@
 
 from datetime import date, datetime, timedelta
 
-from suyton.domain.calendar import HANOI
 from suyton.domain.invariants import Invariant
+from suyton.domain.working_days import HANOI
 from tests.simulation.checks import Finding, Findings, Turn
 from tests.simulation.own_rules import PROPOSED, OwnRules
 from tests.simulation.view import View

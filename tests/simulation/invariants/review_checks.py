@@ -4,8 +4,8 @@ import re
 from dataclasses import dataclass, field
 
 from suyton.domain.audit import IN_PLACE_OF_FACT
-from suyton.domain.authority import Role
 from suyton.domain.invariants import Invariant
+from suyton.domain.roles_and_permissions import Role
 from tests.simulation.checks import Finding, Findings, Turn, compare
 from tests.simulation.view import View
 

@@ -3,8 +3,8 @@
 from collections import defaultdict
 
 from suyton.domain.ballot.published_count import CAST_TAG
-from suyton.domain.calendar import to_local_date
 from suyton.domain.invariants import Invariant
+from suyton.domain.working_days import to_local_date
 from tests.simulation.checks import Finding, Findings, compare
 from tests.simulation.view import View
 from tests.simulation.world import Step, World

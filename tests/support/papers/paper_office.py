@@ -10,7 +10,7 @@ import httpx
 import pypdfium2
 from PIL import ImageDraw
 
-from suyton.domain.calendar import HANOI
+from suyton.domain.working_days import HANOI
 from tests.api.callers import MERIT, ApiClient, Json, make_unique_key, sign_in_client
 from tests.support.waiting import wait_until
 

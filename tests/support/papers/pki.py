@@ -26,7 +26,7 @@ from cryptography.hazmat.primitives.serialization import (
 )
 from cryptography.x509.oid import ExtendedKeyUsageOID, NameOID
 
-from suyton.domain.decision.certificates import Certificate
+from suyton.domain.decision.signing_certificates import Certificate
 
 VALID_FROM = datetime(2023, 1, 1, tzinfo=UTC)
 VALID_TO = datetime(2040, 1, 1, tzinfo=UTC)

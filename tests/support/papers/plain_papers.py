@@ -9,8 +9,8 @@ from dataclasses import dataclass, field
 from datetime import date, datetime, timedelta
 
 from suyton.adapters.persistence.database import Database
-from suyton.domain.decision.certificates import BoundCertificate, Certificate, seal_holder_id
-from suyton.domain.decision.signature_checks import Examination, SignatureFacts
+from suyton.domain.decision.signature_check_results import Examination, SignatureFacts
+from suyton.domain.decision.signing_certificates import BoundCertificate, Certificate, seal_holder_id
 from suyton.domain.decision.state import Decision
 from suyton.domain.errors import (
     CertificateExpired,

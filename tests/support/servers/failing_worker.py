@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import Any
 
 import worker
-from suyton.adapters.ballot_encryption import count_file
+from suyton.adapters.ballot_encryption import published_count_file
 from suyton.adapters.persistence.cases.ballot_box import SqlBallotBox
 from suyton.adapters.persistence.cases.repository import SqlCaseRepository
 from suyton.domain.decision.state import Decision
@@ -24,7 +24,7 @@ from suyton.ports import RecordedDecision
 
 POINTS: dict[str, tuple[Any, str]] = {
     "opened": (SqlBallotBox, "papers"),
-    "recording": (count_file, "hash_count_text"),
+    "recording": (published_count_file, "hash_count_text"),
     "recorded": (SqlBallotBox, "record_count"),
     "key_gone": (SqlBallotBox, "drop_key"),
 }

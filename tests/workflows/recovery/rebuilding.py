@@ -3,7 +3,7 @@
 import sqlite3
 from datetime import timedelta
 
-from api.services.temporal.repairs import CaseGap, Gap
+from api.services.temporal.workflow_repair import CaseGap, Gap
 from suyton.adapters.persistence.database import Database
 from tests.support.office import Office
 

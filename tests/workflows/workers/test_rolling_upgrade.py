@@ -5,7 +5,7 @@ from contextlib import asynccontextmanager, contextmanager
 import pytest
 from temporalio import workflow
 
-from suyton.domain.signals import LIST_SIGNALS
+from suyton.domain.case_messages import LIST_SIGNALS
 from tests.environments.offices import build_office, running_worker, terminate_workflows
 from workflows.bloc_round import BlocRoundWorkflow
 from workflows.decision import DecisionWorkflow

@@ -4,7 +4,7 @@ import json
 from base64 import b64encode
 from pathlib import Path
 
-from suyton.adapters.documents.rendering import Content
+from suyton.adapters.documents.typst_rendering import Content
 from suyton.adapters.sandbox import TIMEOUT_SECONDS, SandboxedProcess
 from suyton.domain.documents import DocumentKind
 from suyton.domain.errors import WordTemplateFaulty, WordTemplateUnfit

@@ -21,7 +21,7 @@ from docxtpl import DocxTemplate
 from jinja2 import StrictUndefined, TemplateSyntaxError, UndefinedError
 from jinja2.sandbox import ImmutableSandboxedEnvironment
 
-from suyton.adapters.documents.drafts.external_links import PAGE_NUMBER_FIELD, strip_comments_template_and_fields
+from suyton.adapters.documents.drafts.external_link_removal import PAGE_NUMBER_FIELD, strip_comments_template_and_fields
 from suyton.adapters.sandbox import apply_resource_limits
 
 MAX_EXCERPT_CHARS = 120

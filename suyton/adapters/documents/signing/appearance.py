@@ -15,8 +15,8 @@ from typing import Any
 import typst
 
 from suyton.adapters.documents.font_loading import load_fonts
-from suyton.domain.calendar import HANOI
 from suyton.domain.errors import PictureDamaged, PictureTooLarge
+from suyton.domain.working_days import HANOI
 
 TEXT_POINTS = 13
 """The font size of the number and the date."""

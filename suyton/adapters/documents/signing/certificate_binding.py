@@ -13,10 +13,14 @@ from suyton.adapters.documents.signing.certificates import (
 from suyton.adapters.documents.signing.revocation_fetching import RevocationFetcher
 from suyton.adapters.documents.signing.trust_store import TrustFolder
 from suyton.domain.audit import Receipt
-from suyton.domain.authority import Actor
-from suyton.domain.decision.certificates import BoundCertificate, bind_certificate_to_holder, check_certificate_bindable
+from suyton.domain.decision.signing_certificates import (
+    BoundCertificate,
+    bind_certificate_to_holder,
+    check_certificate_bindable,
+)
 from suyton.domain.errors import DomainError
 from suyton.domain.procedure import Act
+from suyton.domain.roles_and_permissions import Actor
 from suyton.ports import Certificates
 from suyton.ports.documents import RevocationStore
 

@@ -26,7 +26,7 @@ from suyton.adapters.documents.signing.trust_store import (
     TrustSnapshot,
     get_common_name,
 )
-from suyton.domain.decision.certificates import Certificate
+from suyton.domain.decision.signing_certificates import Certificate
 from suyton.domain.errors import CertificateExpired, CertificateRevoked, CertificateUnreadable, CertificateUntrusted
 
 SIGNING_KEY_USAGES = ("non_repudiation", "digital_signature")

@@ -18,10 +18,10 @@ from pyhanko.pdf_utils.generic import (
 from pyhanko.pdf_utils.reader import PdfFileReader
 from pyhanko.sign.fields import FieldMDPAction, FieldMDPSpec, SigFieldSpec, append_signature_field, enumerate_sig_fields
 
-from suyton.adapters.documents.rendering import FieldPosition, RenderedPdf
+from suyton.adapters.documents.signing.accessibility_tags import add_field_to_structure_tree
 from suyton.adapters.documents.signing.appearance import AppearanceRenderer, Size
-from suyton.adapters.documents.signing.field_tags import add_field_to_structure_tree
 from suyton.adapters.documents.signing.incremental_update import Revision, import_appearance
+from suyton.adapters.documents.typst_rendering import FieldPosition, RenderedPdf
 from suyton.ports.documents import ANNEX_DATE, ANNEX_NUMBER, DATE, NUMBER, PROOF, SEAL, SIGNATURE
 
 POINTS_PER_MM = 72 / 25.4

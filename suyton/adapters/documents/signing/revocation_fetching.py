@@ -27,8 +27,8 @@ from suyton.adapters.documents.signing.certificates import (
     compute_fingerprint,
     parse_x509_certificates,
 )
+from suyton.adapters.documents.signing.revocation_archive import remember_revocations
 from suyton.adapters.documents.signing.revocation_lists import is_dated_ahead, parse_crl_cached
-from suyton.adapters.documents.signing.revocation_memory import remember_revocations
 from suyton.adapters.documents.signing.trust_store import TrustFolder, TrustSnapshot, find_crl_signer, get_common_name
 from suyton.domain.decision.certificate_revocation import FetchFailure, RevocationSource, SourceKind
 from suyton.domain.errors import CertificateUntrusted

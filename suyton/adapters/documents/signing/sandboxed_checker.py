@@ -12,7 +12,7 @@ from pydantic import TypeAdapter
 from suyton.adapters.documents.mirrored_files import find_no_mirrored_folder
 from suyton.adapters.documents.signing.trust_store import TrustFolder, TrustSnapshot
 from suyton.adapters.sandbox import TIMEOUT_SECONDS, SandboxedProcess
-from suyton.domain.decision.signature_checks import Examination
+from suyton.domain.decision.signature_check_results import Examination
 from suyton.domain.errors import FileTooComplex
 from suyton.ports.documents import RevocationStore
 

@@ -1,1 +1,1 @@
-// Nothing. Drawn after each paper, so that Typst forgets the one before (see rendering.py).
+// Nothing. Drawn after each paper, so that Typst forgets the one before (see typst_rendering.py).

@@ -2,9 +2,9 @@
 
 from typing import BinaryIO
 
-from suyton.adapters.documents.store import BYTES_PER_MB
+from suyton.adapters.documents.folder_store import BYTES_PER_MB
 from suyton.adapters.documents.uploads.file_types import detect_file_kind, may_be_unreadable_pdf
-from suyton.adapters.documents.uploads.macros import drop_macros
+from suyton.adapters.documents.uploads.macro_removal import drop_macros
 from suyton.adapters.documents.uploads.virus_scan import VirusScanner
 from suyton.adapters.sandbox import SandboxedProcess
 from suyton.domain.documents import (

@@ -17,7 +17,7 @@ from suyton.adapters.documents.page_images import (
     extract_upload_texts,
     render_upload_page,
 )
-from suyton.adapters.documents.uploads.photos import load_upright_photo
+from suyton.adapters.documents.uploads.photos_to_pdf import load_upright_photo
 from suyton.adapters.sandbox import apply_resource_limits
 
 

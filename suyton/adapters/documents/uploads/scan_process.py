@@ -11,7 +11,7 @@ import pypdfium2
 import zxingcpp
 from pypdfium2.raw import FPDF_PAGEOBJ_IMAGE
 
-from suyton.adapters.documents.uploads.photos import MAX_SIDE_PIXELS, photos_to_pdf
+from suyton.adapters.documents.uploads.photos_to_pdf import MAX_SIDE_PIXELS, photos_to_pdf
 from suyton.adapters.sandbox import apply_resource_limits
 
 PAGES_INSPECTED = 3

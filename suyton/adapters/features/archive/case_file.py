@@ -10,9 +10,9 @@ from zipfile import ZIP_DEFLATED, BadZipFile, ZipFile
 
 from suyton.domain.audit import GENESIS_HASH
 from suyton.domain.hashing import hash_text
+from suyton.transparency.merkle_tree import ProofFault
 from suyton.transparency.proofs import Proof, ProvedEntry
 from suyton.transparency.signed_notes import Verifier
-from suyton.transparency.tree import ProofFault
 
 PROOFS_FOLDER = "lines/"
 FILES_FOLDER = "files/"

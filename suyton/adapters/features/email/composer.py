@@ -9,8 +9,8 @@ from suyton.adapters.features.email.store import EMAIL_RETENTION, SentEmail
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.paging import iterate_all_items
 from suyton.domain.audit import hash_user_input
-from suyton.domain.authority import Actor
 from suyton.domain.email_preferences import EmailFrequency, EmailPreferences, EmailTopic
+from suyton.domain.roles_and_permissions import Actor
 from suyton.domain.task import Task
 from suyton.ports import Notice
 from suyton.wording import Language, Wording

@@ -17,8 +17,8 @@ from suyton.adapters.persistence.audit.log import (
     lock_audit_chain,
     read_chain_entries,
 )
-from suyton.adapters.persistence.cases.erasure import erase_chain_data
 from suyton.adapters.persistence.cases.movements import find_nomination_movement
+from suyton.adapters.persistence.cases.personal_data_erasure import erase_chain_data
 from suyton.adapters.persistence.cases.stored_tasks import replace_tasks
 from suyton.adapters.persistence.queries.visibility import Visibility, build_visibility_conditions
 from suyton.adapters.persistence.tables.audit_log import EntryRow
@@ -27,7 +27,6 @@ from suyton.adapters.persistence.tables.documents import FormDraftRow
 from suyton.adapters.persistence.tables.exemplars import ExemplarRow
 from suyton.adapters.persistence.transactions import Queries
 from suyton.domain.audit import Receipt
-from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.decision.state import Decision
 from suyton.domain.errors import ConsentPaperShown
 from suyton.domain.features.exemplars import consents, lifecycle
@@ -51,6 +50,7 @@ from suyton.domain.features.exemplars.suggestions import ExemplarSuggestion, sug
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.procedure import Act, Step
+from suyton.domain.roles_and_permissions import SYSTEM_ACTOR, Role
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.ports import Notice
 

@@ -27,7 +27,7 @@ from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.persistence.tables.cases import NominationRow
 from suyton.adapters.persistence.tables.history_imports import HistoryImportRow, ImportedRecordRow
 from suyton.adapters.persistence.tables.records import ClosedYearRow, FactRow, SubjectRow
-from suyton.domain.consistency import remedies
+from suyton.domain.consistency import repair_instructions
 from suyton.domain.features.history_import.model import (
     PER_RECORD_TAGS,
     HistoryImport,
@@ -403,4 +403,4 @@ def find_import_violations(session: Session) -> Iterator[Violation]:
     years_query = select(ClosedYearRow.closed_by).where(ClosedYearRow.closed_by.in_(undone_chains_query))
     for chain in sorted(session.scalars(facts_query.union(years_query))):
         detail = "it was undone, and a record still has a fact or closed year from it"
-        yield Violation(Invariant.ONE_SOURCE, chain, detail, remedies.REVIEW)
+        yield Violation(Invariant.ONE_SOURCE, chain, detail, repair_instructions.REVIEW)

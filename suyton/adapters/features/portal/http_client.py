@@ -17,11 +17,11 @@ from pydantic import BaseModel, BeforeValidator, ConfigDict, Field
 
 from suyton.adapters.toml_reader import Section
 from suyton.domain.audit import Entry, SealedEntry
-from suyton.domain.authority import Role
-from suyton.domain.calendar import HANOI, start_of_day
 from suyton.domain.nomination.procedure import NOT_AWARDED_STAGES, NominationStage
 from suyton.domain.nomination.state import Nomination
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.rules.award_rules import SubjectKind
+from suyton.domain.working_days import HANOI, start_of_day
 from suyton.ports import PortalUnavailable
 from suyton.settings import Settings
 from suyton.wording import Wording

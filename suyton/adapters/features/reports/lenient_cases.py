@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from sqlalchemy import literal, select
 from sqlalchemy.orm import Session
 
-from suyton.adapters.features.reports.lateness import SearchScope
+from suyton.adapters.features.reports.missed_deadlines import SearchScope
 from suyton.adapters.persistence.organisation.rulebooks import find_archived_rulebook
 from suyton.adapters.persistence.tables.cases import NominationRow
 from suyton.domain.audit_exceptions import AuditException, ExceptionSource

@@ -22,10 +22,10 @@ from suyton.adapters.persistence.queries.nomination_filters import (
 )
 from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.persistence.transactions import Queries
-from suyton.domain.calendar import HANOI, end_of_day
-from suyton.domain.ministry_tables import HonourCategory
+from suyton.domain.ministry_report_tables import HonourCategory
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.rules.award_rules import CommendationKind, Occupation, SubjectKind
+from suyton.domain.working_days import HANOI, end_of_day
 
 HONOURED_STAGES = (NominationStage.AWARDED,)
 """A case that was only forwarded to a higher level does not count as an honour."""

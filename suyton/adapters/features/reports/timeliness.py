@@ -24,7 +24,7 @@ from suyton.adapters.persistence.tables.cases import (
     NominationRow,
 )
 from suyton.adapters.persistence.transactions import Queries
-from suyton.domain.decision.review import RESTART_TAGS, count_signing_restarts
+from suyton.domain.decision.draft_review import RESTART_TAGS, count_signing_restarts
 from suyton.domain.features.reports.timeliness import Arrivals, KindTime, measure_award_processing_times
 from suyton.domain.nomination.history.entry_causes import find_causing_chain_id
 from suyton.domain.nomination.procedure import NominationAct, NominationStage, list_audit_tags

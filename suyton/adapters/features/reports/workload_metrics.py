@@ -24,7 +24,7 @@ from suyton.adapters.persistence.tables.cases import (
 from suyton.adapters.persistence.tables.subscriptions import PortalBacklogRow, UnsentEventRow
 from suyton.adapters.persistence.tables.user_data import SentEmailRow
 from suyton.adapters.persistence.transactions import Queries
-from suyton.domain.authority import Role
+from suyton.domain.roles_and_permissions import Role
 
 CountsByLabels = Mapping[tuple[str, ...], int]
 

@@ -21,7 +21,6 @@ from suyton.adapters.persistence.paging import Page, SortColumn, fetch_page
 from suyton.adapters.persistence.tables.subscriptions import SubscriptionRow, UnsentEventRow
 from suyton.adapters.persistence.transactions import Queries, require_found
 from suyton.domain.audit import Receipt
-from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.features.webhooks.model import (
     MAX_RETRY_AFTER,
     PROCEDURE,
@@ -35,6 +34,7 @@ from suyton.domain.features.webhooks.model import (
     list_resend_tasks,
     record_key_proof_or_unsubscribe,
 )
+from suyton.domain.roles_and_permissions import SYSTEM_ACTOR
 from suyton.domain.rules.rulebook import Rulebook
 
 MAX_UNSENT = 1_000

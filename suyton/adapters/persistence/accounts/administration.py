@@ -47,8 +47,8 @@ from suyton.domain.accounts.state import (
     list_assignable_offices,
 )
 from suyton.domain.audit import Receipt
-from suyton.domain.authority import SINGLE_HOLDER_ROLES, Appointment, extract_bloc_id
 from suyton.domain.errors import LoginTaken, OfficeUnknown, SubstituteAway, SubstituteUnfit, Unknown
+from suyton.domain.roles_and_permissions import SINGLE_HOLDER_ROLES, Appointment, extract_bloc_id
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.text.sort_keys import vietnamese_sort_key
 from suyton.domain.units.organisation import Province

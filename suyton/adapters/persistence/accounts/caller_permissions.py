@@ -8,7 +8,7 @@ from typing import Any, TypeVar
 
 from sqlalchemy import ColumnElement, Row, Select, and_, bindparam, exists, or_, select, true
 
-from suyton.adapters.persistence.accounts.councils import LETTER_MAY_NAME_ACCOUNT, read_stand_in_roles
+from suyton.adapters.persistence.accounts.council_membership import LETTER_MAY_NAME_ACCOUNT, read_stand_in_roles
 from suyton.adapters.persistence.accounts.credentials import (
     SESSION_IDLE_TIMEOUT,
     SignInSession,
@@ -35,7 +35,7 @@ from suyton.adapters.persistence.tables.organisation import (
     UnitRow,
 )
 from suyton.adapters.persistence.transactions import Queries
-from suyton.domain.authority import Actor, Appointment, Role
+from suyton.domain.roles_and_permissions import Actor, Appointment, Role
 from suyton.domain.units.organisation import BlocYear, Province, UnitHistories
 
 PartT = TypeVar("PartT")

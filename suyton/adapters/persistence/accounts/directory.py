@@ -8,7 +8,7 @@ from functools import partial
 from sqlalchemy import ColumnElement, bindparam, or_, select
 from sqlalchemy.orm import Session
 
-from suyton.adapters.persistence.accounts import councils
+from suyton.adapters.persistence.accounts import council_membership
 from suyton.adapters.persistence.accounts.passwords import Passwords, make_password_placeholder
 from suyton.adapters.persistence.accounts.signing_assignments import (
     build_assignment_notices,
@@ -35,18 +35,18 @@ from suyton.adapters.persistence.tables.organisation import (
 )
 from suyton.adapters.persistence.transactions import Queries, Transactions, require_found
 from suyton.domain.audit import Receipt, hash_user_input
-from suyton.domain.authority import SYSTEM_ACTOR, UNIT_LEVEL_ROLES, Actor, Appointment, Assignment, Role
-from suyton.domain.calendar import start_of_day
 from suyton.domain.decision import signing_assignments as assigning
 from suyton.domain.errors import IdempotencyKeyReused
 from suyton.domain.namesakes import group_namesakes, tell_namesakes_apart
 from suyton.domain.procedure import Act, Step
+from suyton.domain.roles_and_permissions import SYSTEM_ACTOR, UNIT_LEVEL_ROLES, Actor, Appointment, Assignment, Role
 from suyton.domain.sitting.state import Sitting
 from suyton.domain.text.sort_keys import vietnamese_sort_key
 from suyton.domain.units.derived_roles import derive_bloc_roles, derive_merged_province_roles, derive_merged_unit_roles
 from suyton.domain.units.organisation import BlocYear, Council, Province, UnitHistories
 from suyton.domain.units.parents import derive_child_unit_roles
 from suyton.domain.units.province_settings import sync_council_members
+from suyton.domain.working_days import start_of_day
 
 
 @dataclass(frozen=True)
@@ -94,7 +94,9 @@ class Accounts(Queries):
             stored_appointments = tuple(Appointment(*row) for row in rows)
             load_provinces = partial(read_provinces, session)
             appointments = add_derived_appointments(session, stored_appointments, load_provinces)
-            return Actor(account.id, account.name, (*appointments, *councils.read_stand_in_roles(session, account.id)))
+            return Actor(
+                account.id, account.name, (*appointments, *council_membership.read_stand_in_roles(session, account.id))
+            )
 
     def list_role_holders(
         self, roles: Collection[Role], scope_id: str, at: datetime
@@ -127,18 +129,20 @@ class Accounts(Queries):
         """Return the council, omitting accounts that were named as a stand-in during their current appointment."""
         council = self.get_council(council_id, at)
         with self._transactions.open_read_session() as session:
-            return councils.unseat_stand_ins(session, council, at)
+            return council_membership.unseat_stand_ins(session, council, at)
 
     def get_council_for_past_vote(self, sitting: Sitting, at: datetime) -> Council:
         """Return the council as `get_council_for_sitting` does, but also with the posts of that time."""
         council = self.get_council(sitting.council_id, at)
         with self._transactions.open_read_session() as session:
-            return councils.unseat_stand_ins(session, councils.restore_posts(session, council, sitting, at), at)
+            return council_membership.unseat_stand_ins(
+                session, council_membership.restore_posts(session, council, sitting, at), at
+            )
 
     def was_appointed_by(self, council_id: str, account_id: str, at: datetime) -> bool:
         """Return whether a member's appointment was entered after ``at``, but with that day or one before as its first."""
         with self._transactions.open_read_session() as session:
-            appointments = councils.list_entered_appointments(session, council_id, account_id)
+            appointments = council_membership.list_entered_appointments(session, council_id, account_id)
         return any(start_of_day(appointment.begins_on) <= at < appointment.at for appointment in appointments)
 
     def list_former_members(self, council_id: str, since: datetime, at: datetime) -> dict[str, str]:

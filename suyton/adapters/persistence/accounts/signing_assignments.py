@@ -8,10 +8,10 @@ from sqlalchemy.orm import Session
 from suyton.adapters.persistence.mapping import from_row
 from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.persistence.tables.organisation import AssignmentRow
-from suyton.domain.authority import Assignment, Role
-from suyton.domain.calendar import to_local_date
 from suyton.domain.decision.signing_assignments import ENDED, ENTERED, REVOKED, RevokedAssignment
 from suyton.domain.procedure import Step
+from suyton.domain.roles_and_permissions import Assignment, Role
+from suyton.domain.working_days import to_local_date
 from suyton.ports import Notice
 
 _NOTICE_CODES_BY_TAG = {ENTERED: "assignment_entered", ENDED: "assignment_ended"}

@@ -14,11 +14,11 @@ from suyton.adapters.persistence.tables.cases import NominationRow
 from suyton.adapters.persistence.tables.records import SubjectRow
 from suyton.adapters.persistence.tables.user_data import BookmarkRow, BulkActRow, DisciplineAccessLogRow, NoticesSeenRow
 from suyton.adapters.persistence.transactions import Queries, require_found
-from suyton.domain.authority import Actor, Role
 from suyton.domain.bulk_acts import BulkAct
-from suyton.domain.calendar import to_local_date
-from suyton.domain.chains import parse_chain
+from suyton.domain.case_references import parse_chain
 from suyton.domain.errors import IdempotencyKeyReused
+from suyton.domain.roles_and_permissions import Actor, Role
+from suyton.domain.working_days import to_local_date
 
 MAX_BOOKMARKS = 30
 MAX_READERS_LISTED = 50

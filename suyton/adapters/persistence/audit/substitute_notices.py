@@ -4,8 +4,8 @@ from collections.abc import Iterator
 
 from suyton.domain.accounts.state import Person, account_chain_id
 from suyton.domain.audit import Entry
-from suyton.domain.authority import Role
-from suyton.domain.calendar import to_local_date
+from suyton.domain.roles_and_permissions import Role
+from suyton.domain.working_days import to_local_date
 from suyton.ports import Notice
 
 

@@ -7,9 +7,9 @@ from suyton.adapters.persistence.audit.log import insert_notice
 from suyton.adapters.persistence.mapping import from_row
 from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.domain.audit import Entry
-from suyton.domain.authority import Role
 from suyton.domain.event import UNDO_ACT_BY_TAG, UNDO_TAGS
 from suyton.domain.procedure import CaseT, Step
+from suyton.domain.roles_and_permissions import Role
 from suyton.ports import Notice
 
 

@@ -12,7 +12,7 @@ from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.persistence.tables.rules import RulebookRow
 from suyton.domain.nomination.allowance_use import AllowanceClaim
 from suyton.domain.rules.allowance import Allowance, parse_joined_terms
-from suyton.domain.rules.edition import extract_pack_name, is_edition_of_files
+from suyton.domain.rules.pack_display import extract_pack_name, is_edition_of_files
 from suyton.domain.rules.province_rules import ALLOWANCE_RULE
 
 _Changes = list[tuple[datetime, Mapping[str, str]]]

@@ -20,8 +20,8 @@ from suyton.adapters.persistence.tables.audit_log import AuditPositionRow, Entry
 from suyton.adapters.persistence.tables.cases import ExcessRow, ExcessYearRow, NominationCountRow, NominationRow
 from suyton.adapters.persistence.tables.rules import RulebookRow
 from suyton.adapters.persistence.transactions import Queries
-from suyton.domain.chains import parse_chain
-from suyton.domain.consistency import remedies
+from suyton.domain.case_references import parse_chain
+from suyton.domain.consistency import repair_instructions
 from suyton.domain.invariants import Invariant, Violation
 from suyton.domain.nomination.allowance_use import AllowanceClaim, AllowanceUse, Excess
 from suyton.domain.record.linking import CARRIED, JOINED, PARTED
@@ -178,7 +178,9 @@ def find_wrong_excess_rows(session: Session) -> Iterator[Violation]:
         ]
         if wrong_ids:
             detail = f"the stored excesses of {year} are wrong for this case and {len(wrong_ids) - 1} more"
-            yield Violation(Invariant.WITHIN_ALLOWANCE, f"nomination:{min(wrong_ids)}", detail, remedies.REPAIR_DATA)
+            yield Violation(
+                Invariant.WITHIN_ALLOWANCE, f"nomination:{min(wrong_ids)}", detail, repair_instructions.REPAIR_DATA
+            )
 
 
 def forget_stored_excesses(session: Session) -> None:

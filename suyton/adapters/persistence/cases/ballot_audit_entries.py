@@ -14,7 +14,6 @@ from suyton.adapters.persistence.cases.ballot_tasks import get_voter_unit_or_bal
 from suyton.adapters.persistence.tables.ballots import BallotRow
 from suyton.domain import errors
 from suyton.domain.audit import IN_PLACE_OF_FACT, Entry, SealedEntry
-from suyton.domain.authority import SYSTEM_ACTOR, Actor, Role
 from suyton.domain.ballot.ballot import (
     BallotReceipt,
     BallotStage,
@@ -25,6 +24,7 @@ from suyton.domain.ballot.published_count import (
     PAPER_FACT,
     build_ballot_receipt,
 )
+from suyton.domain.roles_and_permissions import SYSTEM_ACTOR, Actor, Role
 
 OPEN_STAGE, CLOSED_STAGE, COUNTED_STAGE, VOID_STAGE = (stage.value for stage in BallotStage)
 

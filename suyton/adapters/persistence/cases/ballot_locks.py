@@ -16,7 +16,7 @@ from suyton.domain.ballot.ballot import (
     Ballot,
     BallotStage,
 )
-from suyton.domain.chains import parse_chain
+from suyton.domain.case_references import parse_chain
 
 
 def lock_ballot(session: Session, ballot_id: str) -> BallotRow:

@@ -3,7 +3,7 @@
 from sqlalchemy import delete, insert, select
 from sqlalchemy.orm import Session
 
-from suyton.adapters.ballot_encryption import plaintext
+from suyton.adapters.ballot_encryption import ballot_paper_padding
 from suyton.adapters.ballot_encryption.sealed_box import encrypt_ballot_paper, hash_encrypted_ballot_paper
 from suyton.adapters.persistence.cases.ballot_locks import LockedBox
 from suyton.adapters.persistence.tables.ballots import BallotPaperRow
@@ -28,7 +28,7 @@ def store_encrypted_paper(session: Session, ballot_box: LockedBox, voter: Voter,
     is_secret = ballot_box.ballot.secret
     ballot_paper = PublishedBallotPaper(choices) if is_secret else PublishedBallotPaper(choices, voter.id, voter.name)
     ciphertext = encrypt_ballot_paper(
-        ballot_box.public_key, plaintext.serialize_padded_ballot_paper(ballot_paper, ballot_box.paper_bytes)
+        ballot_box.public_key, ballot_paper_padding.serialize_padded_ballot_paper(ballot_paper, ballot_box.paper_bytes)
     )
     paper_hash = hash_encrypted_ballot_paper(ciphertext)
     values = {"id": paper_hash, "ballot_id": ballot_box.ballot.id, "sealed": ciphertext}

@@ -4,11 +4,11 @@ from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.cases.ballot_locks import format_ballot_chain_name
 from suyton.adapters.persistence.cases.stored_tasks import delete_user_task
-from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import (
     Ballot,
     Voter,
 )
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.task import Task
 
 CAST = "cast"

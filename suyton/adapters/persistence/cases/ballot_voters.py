@@ -7,7 +7,7 @@ from datetime import datetime
 from sqlalchemy import bindparam, select, update
 from sqlalchemy.orm import Session
 
-from suyton.adapters.ballot_encryption import plaintext
+from suyton.adapters.ballot_encryption import ballot_paper_padding
 from suyton.adapters.persistence.audit.log import find_entry_by_key
 from suyton.adapters.persistence.cases.ballot_audit_entries import OPEN_STAGE, append_ballot_entry, build_ballot_entry
 from suyton.adapters.persistence.cases.ballot_locks import lock_ballot
@@ -17,7 +17,6 @@ from suyton.adapters.persistence.organisation.unit_histories import read_merged_
 from suyton.adapters.persistence.tables.ballots import BallotRow, RollRow
 from suyton.adapters.persistence.tables.cases import RoundRow
 from suyton.domain import errors
-from suyton.domain.authority import Actor, Role
 from suyton.domain.ballot.ballot import (
     Ballot,
     BallotStage,
@@ -25,6 +24,7 @@ from suyton.domain.ballot.ballot import (
     get_voter_for_actor,
     list_absorbed_voters,
 )
+from suyton.domain.roles_and_permissions import Actor, Role
 
 SELECT_OPEN_BLOC_BALLOTS = select(BallotRow.id).where(
     BallotRow.stage == BallotStage.OPEN, BallotRow.owner.startswith("round:")
@@ -75,7 +75,7 @@ def change_roll(session: Session, ballot: Ballot, act_key: str, at: datetime) ->
 
     _replace_voters(ballot_row, leavers, newcomers)
     # In a non-secret ballot a paper holds its voter's name, and a new one may be longer.
-    ballot_row.paper_bytes = max(ballot_row.paper_bytes, plaintext.compute_padded_size(ballot))
+    ballot_row.paper_bytes = max(ballot_row.paper_bytes, ballot_paper_padding.compute_padded_size(ballot))
 
     awaited_voters = tuple(new_voters_by_id[voter.voter_id] for voter in ballot_row.roll if not voter.has_voted)
     replace_tasks(session, entry.chain, build_voting_tasks(replace(ballot, roll=awaited_voters)))

@@ -7,11 +7,11 @@ from sqlalchemy import ColumnElement, func, select
 
 from suyton.adapters.persistence.tables.audit_log import NoticeRow
 from suyton.adapters.persistence.tables.cases import NominationRow
-from suyton.domain.authority import Role
 from suyton.domain.nomination.appraisal import build_nomination_subject
 from suyton.domain.nomination.procedure import NominationAct, NominationStage, list_audit_tags
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.procedure import Step
+from suyton.domain.roles_and_permissions import Role
 from suyton.ports import Notice
 
 

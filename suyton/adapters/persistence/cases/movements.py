@@ -22,16 +22,16 @@ from suyton.adapters.persistence.tables.cases import NominationRow
 from suyton.adapters.persistence.tables.organisation import MovementRow
 from suyton.adapters.persistence.transactions import Queries, require_found
 from suyton.domain.audit import Receipt
-from suyton.domain.authority import Role
-from suyton.domain.calendar import to_local_date
 from suyton.domain.movement.procedure import MovementStage
 from suyton.domain.movement.requests import OnMovement, check_movement_name_free
 from suyton.domain.movement.state import Movement
 from suyton.domain.movement.tasks import list_open_tasks
 from suyton.domain.nomination.candidature import Candidature
 from suyton.domain.nomination.state import Nomination
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.rules.award_rules import CommendationKind
 from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.working_days import to_local_date
 from suyton.ports import Notice
 
 

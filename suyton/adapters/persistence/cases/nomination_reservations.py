@@ -6,8 +6,8 @@ from sqlalchemy import bindparam, delete, insert, select
 from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.audit.log import lock_audit_chains
+from suyton.adapters.persistence.decisions.hand_signed_entry import list_decision_nominations
 from suyton.adapters.persistence.decisions.number_series import release_decision_number
-from suyton.adapters.persistence.decisions.paper_entries import list_decision_nominations
 from suyton.adapters.persistence.inserts import insert_if_absent
 from suyton.adapters.persistence.records.achievement_reservations import reserve_achievement
 from suyton.adapters.persistence.records.record_links import lock_people
@@ -19,15 +19,15 @@ from suyton.adapters.persistence.tables.cases import (
 from suyton.domain import errors
 from suyton.domain.decision.state import Decision, DecisionKind
 from suyton.domain.event import UNDO_TAGS
-from suyton.domain.nomination.list_acts import (
+from suyton.domain.nomination.achievement_reservations import (
+    list_reserved_achievements,
+)
+from suyton.domain.nomination.acts_from_other_cases import (
     LISTING_STAGES,
     check_may_join_sitting_or_decision,
     is_freed_from_sitting_or_draft,
 )
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.domain.nomination.reservations import (
-    list_reserved_achievements,
-)
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.procedure import Step
 from suyton.domain.round.state import is_undo_overtaken

@@ -5,6 +5,7 @@ from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.cases.messages import list_awaited_receivers, store_messages, store_signals
 from suyton.adapters.persistence.tables.cases import NominationRow, RoundRow
+from suyton.domain.case_messages import ListChange, Signals, address_to_nominations
 from suyton.domain.decision import outgoing_signals as decision_signals
 from suyton.domain.decision.procedure import PROCEDURE as DECISIONS
 from suyton.domain.decision.procedure import DecisionAct
@@ -18,7 +19,6 @@ from suyton.domain.round import outgoing_signals as round_signals
 from suyton.domain.round.procedure import PROCEDURE as ROUNDS
 from suyton.domain.round.procedure import RoundAct
 from suyton.domain.round.state import BlocRound
-from suyton.domain.signals import ListChange, Signals, address_to_nominations
 from suyton.domain.sitting import outgoing_signals as sitting_signals
 from suyton.domain.sitting.procedure import PROCEDURE as SITTINGS
 from suyton.domain.sitting.state import Sitting

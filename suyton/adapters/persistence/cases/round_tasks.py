@@ -12,8 +12,7 @@ from suyton.adapters.persistence.organisation.unit_histories import read_unit_en
 from suyton.adapters.persistence.tables.audit_log import TaskRow
 from suyton.adapters.persistence.tables.cases import RoundRow
 from suyton.adapters.persistence.transactions import Queries
-from suyton.domain.calendar import to_local_date
-from suyton.domain.chains import parse_chain
+from suyton.domain.case_references import parse_chain
 from suyton.domain.notices import Notice
 from suyton.domain.round import state as round_state
 from suyton.domain.round.notices import MEMBER_TASK_NOTICE_CODES, RoundNotices, leave_out_ended_members
@@ -21,6 +20,7 @@ from suyton.domain.round.procedure import STAGES_BEFORE_ADOPTION
 from suyton.domain.round.state import BlocRound
 from suyton.domain.round.tasks import list_open_tasks
 from suyton.domain.task import Task, merge_alike_tasks
+from suyton.domain.working_days import to_local_date
 
 
 def mark_ended_members(session: Session, round_: BlocRound, day: date) -> BlocRound:

@@ -10,7 +10,7 @@ from suyton.adapters.persistence.inserts import insert_if_absent
 from suyton.adapters.persistence.mapping import dataclass_to_columns, from_row, to_row
 from suyton.adapters.persistence.tables.cases import ScoreSheetRow, ScoreTableRow
 from suyton.domain.audit import BrokenLink, Entry, SealedEntry
-from suyton.domain.chains import parse_chain
+from suyton.domain.case_references import parse_chain
 from suyton.domain.round.score_table import ScoreSheet
 from suyton.domain.round.state import BlocRound
 

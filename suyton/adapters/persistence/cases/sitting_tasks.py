@@ -5,7 +5,7 @@ from datetime import datetime
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from suyton.adapters.persistence.accounts.councils import find_council_for_tie
+from suyton.adapters.persistence.accounts.council_membership import find_council_for_tie
 from suyton.adapters.persistence.audit.log import insert_notices, lock_audit_chain
 from suyton.adapters.persistence.cases.stored_tasks import replace_tasks
 from suyton.adapters.persistence.tables.audit_log import TaskRow

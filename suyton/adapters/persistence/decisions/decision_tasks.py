@@ -10,15 +10,17 @@ from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.audit.log import insert_notice, insert_notices, lock_audit_chain
 from suyton.adapters.persistence.cases.stored_tasks import replace_tasks
-from suyton.adapters.persistence.decisions.grant_changes import is_change_obsolete, lock_unissued_grant_changes
+from suyton.adapters.persistence.decisions.corrections_and_cancellations import (
+    is_change_obsolete,
+    lock_unissued_grant_changes,
+)
 from suyton.adapters.persistence.decisions.reviewers import is_body_listed, read_reviewers
-from suyton.adapters.persistence.decisions.signing import find_live_assignment
+from suyton.adapters.persistence.decisions.signing_checks_and_numbering import find_live_assignment
 from suyton.adapters.persistence.decisions.signing_modes import read_signing_options, read_signing_setup
 from suyton.adapters.persistence.tables.audit_log import TaskRow
 from suyton.adapters.persistence.tables.cases import DecisionRow
 from suyton.adapters.persistence.tables.organisation import AppointmentRow
 from suyton.adapters.persistence.transactions import Queries
-from suyton.domain.authority import Role
 from suyton.domain.decision.notices import DecisionNotices
 from suyton.domain.decision.procedure import DecisionAct, DecisionStage
 from suyton.domain.decision.signing_mode import AllowedSigningMethods
@@ -32,6 +34,7 @@ from suyton.domain.decision.tasks import (
     list_signing_task_names,
 )
 from suyton.domain.errors import ReviewingBodyUnlisted
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.task import Task
 from suyton.ports import Notice
 

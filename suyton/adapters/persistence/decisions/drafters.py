@@ -6,11 +6,11 @@ from sqlalchemy.orm import Session
 from suyton.adapters.persistence.mapping import from_row
 from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.domain.audit import Entry
-from suyton.domain.authority import Author
 from suyton.domain.decision.procedure import ENTRY_CORRECTED, PROCEDURE, DecisionAct
 from suyton.domain.decision.signers import check_not_drafted_by_signer
 from suyton.domain.decision.state import Decision
 from suyton.domain.procedure import Step
+from suyton.domain.roles_and_permissions import Author
 
 _SIGNER_TAGS = {
     row.tag

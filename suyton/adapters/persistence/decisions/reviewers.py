@@ -6,7 +6,7 @@ from sqlalchemy import or_, select
 from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.tables.organisation import AppointmentRow, OwnPapersRow
-from suyton.domain.authority import Author, Role
+from suyton.domain.roles_and_permissions import Author, Role
 
 
 def is_body_listed(session: Session, province_id: str, body_id: str) -> bool:

@@ -2,7 +2,6 @@
 
 from collections.abc import Iterator
 
-from suyton.domain.authority import Role
 from suyton.domain.decision.procedure import (
     ANNULMENT_DECLINED,
     ANNULMENT_REQUESTED,
@@ -13,6 +12,7 @@ from suyton.domain.decision.procedure import (
 )
 from suyton.domain.decision.state import Decision
 from suyton.domain.procedure import Step
+from suyton.domain.roles_and_permissions import Role
 from suyton.ports import Notice
 
 _SIGNER_NOTICE_CODES = {

@@ -22,10 +22,10 @@ from suyton.adapters.persistence.tables.signing import (
 from suyton.adapters.persistence.transactions import Queries
 from suyton.domain import errors
 from suyton.domain.audit import Receipt, hash_user_input
-from suyton.domain.authority import Actor
-from suyton.domain.decision import certificates
-from suyton.domain.decision.certificates import BoundCertificate, Certificate
+from suyton.domain.decision import signing_certificates
+from suyton.domain.decision.signing_certificates import BoundCertificate, Certificate
 from suyton.domain.procedure import Act
+from suyton.domain.roles_and_permissions import Actor
 
 
 class SqlCertificates(Queries):
@@ -39,14 +39,14 @@ class SqlCertificates(Queries):
     def bind(self, bound: BoundCertificate, actor: Actor, key: str, at: datetime, file: bytes = b"") -> Receipt:
         """Bind a certificate to its holder; raise CertificateTaken if it was bound before."""
         fingerprint = bound.certificate.fingerprint
-        chain = certificates.certificate_chain_id(fingerprint)
+        chain = signing_certificates.certificate_chain_id(fingerprint)
         act = Act(key, actor, at, asked=hash_user_input(bound.holder))
         with self._transactions.open_write_session() as session:
             head = lock_audit_chain(session, chain)
-            if receipt := find_receipt_by_key(session, chain, certificates.BOUND, act):
+            if receipt := find_receipt_by_key(session, chain, signing_certificates.BOUND, act):
                 return receipt
 
-            step = certificates.bind_certificate_to_holder(bound, act)
+            step = signing_certificates.bind_certificate_to_holder(bound, act)
             is_new_file = bool(file) and insert_if_absent(
                 session, CertificateFileRow, fingerprint=fingerprint, content=file
             )
@@ -60,33 +60,33 @@ class SqlCertificates(Queries):
             return append_audit_entry(session, head, step.entry, NO_FILTER_KEYS)
 
     def unbind(self, fingerprint: str, actor: Actor, key: str, at: datetime, reason: str) -> Receipt:
-        chain = certificates.certificate_chain_id(fingerprint)
+        chain = signing_certificates.certificate_chain_id(fingerprint)
         act = Act(key, actor, at, reason, asked=hash_user_input(reason))
         with self._transactions.open_write_session() as session:
             # Locking creates a chain, which an unknown certificate must not get.
             if session.get(CertificateRow, fingerprint) is None:
                 raise errors.Unknown(noun="certificate", id=fingerprint)
             head = lock_audit_chain(session, chain)
-            if receipt := find_receipt_by_key(session, chain, certificates.UNBOUND, act):
+            if receipt := find_receipt_by_key(session, chain, signing_certificates.UNBOUND, act):
                 return receipt
 
             row = session.get_one(CertificateRow, fingerprint, populate_existing=True)
-            step = certificates.unbind_signing_certificate(_build_bound_certificate(row), act)
+            step = signing_certificates.unbind_signing_certificate(_build_bound_certificate(row), act)
             row.unbound_at = step.state.unbound_at
             return append_audit_entry(session, head, step.entry, NO_FILTER_KEYS)
 
     def note_tried(self, fingerprint: str, actor: Actor, key: str, at: datetime) -> Receipt:
-        chain = certificates.certificate_chain_id(fingerprint)
+        chain = signing_certificates.certificate_chain_id(fingerprint)
         act = Act(key, actor, at)
         with self._transactions.open_write_session() as session:
             if session.get(CertificateRow, fingerprint) is None:
                 raise errors.Unknown(noun="certificate", id=fingerprint)
             head = lock_audit_chain(session, chain)
-            if receipt := find_receipt_by_key(session, chain, certificates.TRIED, act):
+            if receipt := find_receipt_by_key(session, chain, signing_certificates.TRIED, act):
                 return receipt
 
             row = session.get_one(CertificateRow, fingerprint, populate_existing=True)
-            step = certificates.record_test_signature(_build_bound_certificate(row), act)
+            step = signing_certificates.record_test_signature(_build_bound_certificate(row), act)
             row.tried_at = step.state.tried_at
             return append_audit_entry(session, head, step.entry, NO_FILTER_KEYS)
 

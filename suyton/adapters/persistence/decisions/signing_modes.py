@@ -9,7 +9,7 @@ from sqlalchemy.orm import Session
 from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.persistence.tables.organisation import OwnPapersRow
 from suyton.adapters.persistence.tables.signing import CertificateRow
-from suyton.domain.decision.certificates import seal_holder_id
+from suyton.domain.decision.signing_certificates import seal_holder_id
 from suyton.domain.decision.signing_mode import AllowedSigningMethods, SigningMode, SigningPolicy
 from suyton.domain.decision.state import Decision
 from suyton.domain.units.province_procedure import SIGNING_MODE_CHOSEN

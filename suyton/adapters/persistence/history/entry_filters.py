@@ -25,7 +25,7 @@ from suyton.adapters.persistence.history.entry_visibility import (
     build_visible_entry_condition,
     select_provincial_chains,
 )
-from suyton.adapters.persistence.history.signatures import (
+from suyton.adapters.persistence.history.signature_filters import (
     SIGNER_ID,
     build_current_signature_filter,
     build_signing_period_filter,
@@ -35,8 +35,8 @@ from suyton.adapters.persistence.tables.audit_log import ON_BEHALF_OF_ANOTHER, E
 from suyton.adapters.persistence.tables.ballots import BallotRow
 from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow
 from suyton.adapters.persistence.tables.organisation import AccountRow, AppointmentRow
-from suyton.domain.calendar import HANOI
 from suyton.domain.decision.procedure import CLEARED
+from suyton.domain.working_days import HANOI
 
 
 @dataclass(frozen=True)

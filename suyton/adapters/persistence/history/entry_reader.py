@@ -15,7 +15,7 @@ from sqlalchemy.orm import Session
 from suyton.adapters.persistence.accounts.user_data import UserDataStore
 from suyton.adapters.persistence.audit.log import chained_entry_from_row
 from suyton.adapters.persistence.history.entry_visibility import build_visible_entry_condition
-from suyton.adapters.persistence.history.signatures import (
+from suyton.adapters.persistence.history.signature_filters import (
     SIGNER_ID,
 )
 from suyton.adapters.persistence.queries.visibility import Visibility
@@ -23,8 +23,8 @@ from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow, SittingRow
 from suyton.adapters.persistence.transactions import Transactions
 from suyton.domain.audit import Entry, SealedEntry
+from suyton.domain.decision.recorded_signatures import SIGNATURE_TAGS, read_recorded_signature
 from suyton.domain.decision.redaction import redact_decision_entry
-from suyton.domain.decision.signatures import SIGNATURE_TAGS, read_recorded_signature
 from suyton.domain.nomination.history.entry_causes import (
     COUNCIL_COUNT_TAGS,
     LIST_TAGS_TO_LOAD,
@@ -37,7 +37,7 @@ from suyton.domain.nomination.redaction import (
     remove_hold_cause_from_entry,
     remove_verdict_from_entry,
 )
-from suyton.domain.record.discipline_disclosure import entry_reveals_discipline
+from suyton.domain.record.discipline_read_detection import entry_reveals_discipline
 from suyton.domain.record.record import FactKind
 from suyton.domain.units.organisation import Seat
 

@@ -1,4 +1,4 @@
-"""Runs the checks of ``suyton.domain.consistency.actors`` on the database, with a fixed number of queries."""
+"""Runs ``suyton.domain.consistency.two_person_and_parent_rules`` on the database, with a fixed number of queries."""
 
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
@@ -16,14 +16,14 @@ from suyton.adapters.persistence.tables.organisation import AppointmentRow, Assi
 from suyton.domain.accounts.procedure import ABSENCE_TAG, APPOINTED_TAG
 from suyton.domain.accounts.state import account_chain_id
 from suyton.domain.audit import IN_PLACE_OF_FACT, Entry
-from suyton.domain.authority import UNIT_LEVEL_ROLES, Appointment, Role
-from suyton.domain.chains import parse_chain
-from suyton.domain.consistency import actors, remedies
-from suyton.domain.consistency.actors import Appointments, OfficerAct, ParentAct, UnitChange
+from suyton.domain.case_references import parse_chain
+from suyton.domain.consistency import repair_instructions, two_person_and_parent_rules
+from suyton.domain.consistency.two_person_and_parent_rules import Appointments, OfficerAct, ParentAct, UnitChange
 from suyton.domain.decision import signing_assignments
 from suyton.domain.decision.procedure import SIGNED_STAGES
 from suyton.domain.invariants import Invariant, Violation
-from suyton.domain.units.changes import PARENT_NAME_FACT
+from suyton.domain.roles_and_permissions import UNIT_LEVEL_ROLES, Appointment, Role
+from suyton.domain.units.lifecycle import PARENT_NAME_FACT
 from suyton.domain.units.organisation import UnitEnding
 from suyton.domain.units.unit_procedure import MERGED, PARENT_SET, RESPELLED, TAKEN_BACK, UnitAct
 
@@ -36,7 +36,9 @@ def find_actor_violations(session: Session, now: datetime) -> Iterator[Violation
     yield from _find_substitutes_as_second_person(session)
     yield from _find_drafts_by_signers_substitute(session)
     if changes := _read_unit_changes(session):
-        yield from actors.verify_no_role_gained(read_unit_histories(session), changes, _read_appointments(session))
+        yield from two_person_and_parent_rules.verify_no_role_gained(
+            read_unit_histories(session), changes, _read_appointments(session)
+        )
         yield from _find_unauthorised_parent_acts(session)
 
 
@@ -59,7 +61,7 @@ def _find_self_granted_roles(session: Session) -> Iterator[Violation]:
     for chain, sequence, account_id, absentee_id in session.execute(query.order_by(table.id)):
         beneficiary = f"{absentee_id}, for whom it stood in," if absentee_id else "itself"
         detail = f"the account {account_id} gave {beneficiary} a role by entry {sequence}"
-        yield Violation(Invariant.TWO_ACCOUNTS, chain, detail, remedies.REVIEW_ROLE)
+        yield Violation(Invariant.TWO_ACCOUNTS, chain, detail, repair_instructions.REVIEW_ROLE)
 
 
 def _find_admins_as_substitutes(session: Session, now: datetime) -> Iterator[Violation]:
@@ -69,30 +71,32 @@ def _find_admins_as_substitutes(session: Session, now: datetime) -> Iterator[Vio
     query = role_holders_query.where(table.in_place_of != "", table.account_id.in_(administrators_query))
     for account_id, absentee_id in sorted(session.execute(query.add_columns(table.in_place_of))):
         detail = f"the administrator {account_id} is its substitute"
-        yield Violation(Invariant.TWO_ACCOUNTS, account_chain_id(absentee_id), detail, remedies.REVIEW_ROLE)
+        yield Violation(Invariant.TWO_ACCOUNTS, account_chain_id(absentee_id), detail, repair_instructions.REVIEW_ROLE)
 
 
 def _find_substitutes_as_second_person(session: Session) -> Iterator[Violation]:
-    is_two_person_act = EntryRow.tag.in_({*actors.FIRST_STEPS, *actors.FIRST_STEPS.values()})
+    is_two_person_act = EntryRow.tag.in_(
+        {*two_person_and_parent_rules.FIRST_STEPS, *two_person_and_parent_rules.FIRST_STEPS.values()}
+    )
     chains_with_substitute_query = select(EntryRow.chain).where(is_two_person_act, _IN_PLACE_OF != "").correlate(None)
     rows = session.scalars(
         select(EntryRow)
         .where(is_two_person_act, EntryRow.chain.in_(chains_with_substitute_query))
         .order_by(EntryRow.id)
     )
-    return actors.verify_two_person_rules(from_row(row, Entry) for row in rows)
+    return two_person_and_parent_rules.verify_two_person_rules(from_row(row, Entry) for row in rows)
 
 
 def _find_drafts_by_signers_substitute(session: Session) -> Iterator[Violation]:
     query = select(EntryRow.chain, _IN_PLACE_OF).where(
-        EntryRow.tag == actors.DRAFTED,
+        EntryRow.tag == two_person_and_parent_rules.DRAFTED,
         EntryRow.chain == "decision:" + DecisionRow.id,
         DecisionRow.stage.in_(SIGNED_STAGES),
         DecisionRow.state["signer_id"].as_string() == _IN_PLACE_OF,
     )
     for chain, signer_id in session.execute(query.order_by(EntryRow.id)):
         detail = f"the account {signer_id} both drafted and signed it, through a substitute"
-        yield Violation(Invariant.TWO_ACCOUNTS, chain, detail, remedies.REVIEW)
+        yield Violation(Invariant.TWO_ACCOUNTS, chain, detail, repair_instructions.REVIEW)
 
 
 def find_parent_acts(session: Session, *conditions: ColumnElement[bool]) -> list[ParentAct]:
@@ -117,7 +121,9 @@ def find_parent_acts(session: Session, *conditions: ColumnElement[bool]) -> list
     )
     officer_acts = [OfficerAct(*columns) for columns in session.execute(query.order_by(table.id))]
     return [
-        *actors.list_parent_acts(read_unit_histories(session), unit_changes, _read_appointments(session), officer_acts)
+        *two_person_and_parent_rules.list_parent_acts(
+            read_unit_histories(session), unit_changes, _read_appointments(session), officer_acts
+        )
     ]
 
 
@@ -137,7 +143,7 @@ def _find_unauthorised_parent_acts(session: Session) -> Iterator[Violation]:
 
     for parent_act in parent_acts:
         chain = parent_act.act.chain
-        yield from actors.verify_parent_act_authorised(
+        yield from two_person_and_parent_rules.verify_parent_act_authorised(
             parent_act, member_ids_by_chain.get(round_chains_by_nomination.get(chain, chain), ())
         )
 

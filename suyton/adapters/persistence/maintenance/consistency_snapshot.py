@@ -21,13 +21,13 @@ from suyton.adapters.persistence.tables.cases import (
     RoundRow,
     SittingRow,
 )
-from suyton.domain.authority import Role
 from suyton.domain.consistency.nominations import SentNotice
 from suyton.domain.consistency.notices import Announced, verify_newest_notices
 from suyton.domain.decision.state import Decision
 from suyton.domain.invariants import Violation
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.notices import Notice
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.round.state import BlocRound
 from suyton.domain.sitting.state import Sitting
 from suyton.domain.task import Task

@@ -8,8 +8,8 @@ from datetime import date, datetime
 from sqlalchemy import JSON, or_, select, type_coerce
 from sqlalchemy.orm import Session
 
-from suyton.adapters.persistence.decisions.grant_changes import is_change_obsolete
-from suyton.adapters.persistence.decisions.paper_entries import read_draft_history
+from suyton.adapters.persistence.decisions.corrections_and_cancellations import is_change_obsolete
+from suyton.adapters.persistence.decisions.hand_signed_entry import read_draft_history
 from suyton.adapters.persistence.maintenance import people_consistency
 from suyton.adapters.persistence.maintenance.consistency_snapshot import (
     Snapshot,
@@ -19,7 +19,7 @@ from suyton.adapters.persistence.maintenance.consistency_snapshot import (
     read_cases_by_id,
     read_tasks_by_chain,
 )
-from suyton.adapters.persistence.records.title_prizes import map_nominees
+from suyton.adapters.persistence.records.same_day_prizes import map_nominees
 from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.persistence.tables.base import get_type_adapter
 from suyton.adapters.persistence.tables.cases import (
@@ -30,9 +30,9 @@ from suyton.adapters.persistence.tables.rules import RulebookRow
 from suyton.domain.consistency import decisions
 from suyton.domain.consistency.decisions import DuplicateNumberFinder, LoggedAct
 from suyton.domain.decision.corrections import apply_later_decisions
+from suyton.domain.decision.hand_signed_dates import find_earliest_signing_day
 from suyton.domain.decision.issuing import get_decision_date
 from suyton.domain.decision.procedure import SIGNED_STAGES, DecisionStage
-from suyton.domain.decision.signing_day import find_earliest_signing_day
 from suyton.domain.decision.state import Decision, DecisionKind
 from suyton.domain.invariants import Violation
 from suyton.domain.nomination.state import Nomination

@@ -6,13 +6,13 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.organisation.rulebooks import find_archived_rulebook
+from suyton.adapters.persistence.records.linked_record_loading import build_subject_records, read_subject_files
 from suyton.adapters.persistence.records.record_conflicts import list_live_cases
-from suyton.adapters.persistence.records.subject_files import build_subject_records, read_subject_files
 from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.domain.consistency.initiatives import verify_initiatives_suffice
 from suyton.domain.invariants import Violation
+from suyton.domain.nomination.achievement_reservations import RESERVING_STAGES
 from suyton.domain.nomination.appraisal import build_nomination_subject
-from suyton.domain.nomination.reservations import RESERVING_STAGES
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.nomination.summary import APPRAISAL_TAGS
 from suyton.domain.rules.award_rules import Measure

@@ -18,7 +18,7 @@ from suyton.domain.consistency import nominations, records
 from suyton.domain.invariants import Violation
 from suyton.domain.movement.state import Movement
 from suyton.domain.nomination.allowance_use import LIVE_STAGES
-from suyton.domain.nomination.opinions import ANSWER_TAGS
+from suyton.domain.nomination.opinions_and_objections import ANSWER_TAGS
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.rules.award_rules import NON_UNIT_SUBJECT_KINDS
 

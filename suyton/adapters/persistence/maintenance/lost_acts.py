@@ -14,7 +14,7 @@ from sqlalchemy import bindparam, func, select, update
 from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.audit.log import insert_notices
-from suyton.adapters.persistence.decisions.reserved_numbers import is_number_taken, reserve_numbers
+from suyton.adapters.persistence.decisions.lost_decision_numbers import is_number_taken, reserve_numbers
 from suyton.adapters.persistence.history.log_positions import skip_published_positions
 from suyton.adapters.persistence.inserts import insert_missing_rows
 from suyton.adapters.persistence.tables.audit_log import EntryRow, LostActRow
@@ -23,11 +23,11 @@ from suyton.adapters.persistence.tables.cases import DecisionRow
 from suyton.adapters.persistence.tables.organisation import AccountRow
 from suyton.adapters.persistence.transactions import Queries, take_advisory_lock
 from suyton.domain.audit import Receipt
-from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import BallotStage
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.state import Decision, Recipient
 from suyton.domain.errors import build_acts_lost_error
+from suyton.domain.roles_and_permissions import Role
 from suyton.ports import Notice
 
 LOST_SUBJECT = "lost:case"

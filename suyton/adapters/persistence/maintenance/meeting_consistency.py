@@ -16,7 +16,7 @@ from suyton.adapters.persistence.maintenance.consistency_snapshot import (
     read_tasks_by_chain,
 )
 from suyton.adapters.persistence.mapping import bundle_columns
-from suyton.adapters.persistence.organisation.bloc_leaders import without_undone_endings
+from suyton.adapters.persistence.organisation.bloc_leaders_after_mergers import without_undone_endings
 from suyton.adapters.persistence.organisation.rulebooks import find_archived_rulebook
 from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.persistence.tables.ballots import RollRow
@@ -24,16 +24,16 @@ from suyton.adapters.persistence.tables.cases import (
     NominationRow,
 )
 from suyton.adapters.persistence.tables.organisation import AppointmentRow
-from suyton.domain.authority import Appointment, Role
-from suyton.domain.calendar import to_local_date
 from suyton.domain.consistency import nominations, votes
 from suyton.domain.invariants import Violation
 from suyton.domain.nomination.procedure import GRANTED_STAGES, NominationStage
+from suyton.domain.roles_and_permissions import Appointment, Role
 from suyton.domain.round.state import BlocRound
 from suyton.domain.round.tasks import list_open_tasks
 from suyton.domain.sitting.procedure import OPENED, SittingStage
 from suyton.domain.sitting.state import Sitting
 from suyton.domain.task import Task
+from suyton.domain.working_days import to_local_date
 
 
 def _find_awards_without_lead(session: Session, round_: BlocRound) -> Iterator[Violation]:

@@ -8,7 +8,7 @@ from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.maintenance.consistency_snapshot import Snapshot, group_by_key, read_case_states
 from suyton.adapters.persistence.mapping import from_row
-from suyton.adapters.persistence.records.subject_names import (
+from suyton.adapters.persistence.records.name_mismatches import (
     build_record_unit_filter,
 )
 from suyton.adapters.persistence.tables.audit_log import EntryRow

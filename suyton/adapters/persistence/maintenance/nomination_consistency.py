@@ -18,7 +18,7 @@ from suyton.adapters.persistence.maintenance.initiative_consistency import find_
 from suyton.adapters.persistence.maintenance.input_consistency import find_input_violations
 from suyton.adapters.persistence.maintenance.pending_upgrades import START_LOST_DEADLINES, list_cases_without_deadline
 from suyton.adapters.persistence.mapping import build_fact_from_row
-from suyton.adapters.persistence.records.subject_names import (
+from suyton.adapters.persistence.records.name_mismatches import (
     list_kinds_on_record,
     list_name_mismatches,
 )
@@ -29,15 +29,15 @@ from suyton.adapters.persistence.tables.cases import (
 )
 from suyton.adapters.persistence.tables.messages import PendingUpgradeRow
 from suyton.adapters.persistence.tables.records import FactRow
-from suyton.domain.authority import Role
-from suyton.domain.chains import parse_chain
-from suyton.domain.consistency import nominations, records, remedies
+from suyton.domain.case_references import parse_chain
+from suyton.domain.consistency import nominations, records, repair_instructions
 from suyton.domain.decision.state import Decision
 from suyton.domain.invariants import Invariant, Violation
 from suyton.domain.nomination.appraisal import build_honour_id
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.record.fact_acts import RecordedFact
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.sitting.state import Sitting
 
 
@@ -80,7 +80,7 @@ def find_nomination_violations(snapshot: Snapshot, nomination_ids: Sequence[str]
 def find_allowance_violations(snapshot: Snapshot, nomination_ids: Sequence[str]) -> Iterator[Violation]:
     for excess in list_unjustified_excesses(snapshot.session, NominationRow.id.in_(nomination_ids)):
         detail = f"it is over the allowance {excess.use.pool.allowance.id} of {excess.use.size}, without a reason"
-        yield Violation(Invariant.WITHIN_ALLOWANCE, excess.case.chain, detail, remedies.JUSTIFY_EXCESS)
+        yield Violation(Invariant.WITHIN_ALLOWANCE, excess.case.chain, detail, repair_instructions.JUSTIFY_EXCESS)
 
 
 def read_recorded_honours(session: Session, cases: Iterable[Nomination]) -> dict[str, RecordedFact]:

@@ -9,12 +9,13 @@ from sqlalchemy.orm import Session
 from suyton.adapters.persistence.audit.log import lock_audit_chains
 from suyton.adapters.persistence.cases.messages import store_messages
 from suyton.adapters.persistence.organisation.rulebooks import find_archived_rulebook
-from suyton.adapters.persistence.queries.signal_progress import ListCase, load_round_sitting_or_decision
+from suyton.adapters.persistence.queries.nomination_update_progress import ListCase, load_round_sitting_or_decision
 from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow, ReservationRow, RoundRow, SittingRow
 from suyton.adapters.persistence.tables.messages import MessageRow, PendingUpgradeRow
 from suyton.adapters.persistence.transactions import Queries
-from suyton.domain import unsent_messages
+from suyton.domain import upgrade_message_recovery
+from suyton.domain.case_messages import Message, address_to_nominations, find_chain_that_lists
 from suyton.domain.decision.procedure import ENTRY_ANNULLED, ENTRY_CORRECTED
 from suyton.domain.decision.state import DecisionKind
 from suyton.domain.nomination.candidature import MAX_ID_LENGTH
@@ -23,7 +24,6 @@ from suyton.domain.nomination.procedure import STAGES_THAT_LOST_DEADLINES
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.nomination.time_limits import has_lost_deadline
 from suyton.domain.round.state import BlocRound
-from suyton.domain.signals import Message, address_to_nominations, find_chain_that_lists
 from suyton.domain.sitting.state import Sitting
 
 STORE_UNSENT_MESSAGES = "store_unsent_messages"
@@ -111,7 +111,7 @@ def _list_unsent_messages(session: Session, case: ListCase) -> list[Message]:
             session.scalars(select(NominationRow.id).where(NominationRow.round_id == case.id, is_newer))
         )
         rulebook = find_archived_rulebook(session, case.pack_id, case.pack_sha256)
-        unsent_acts = unsent_messages.list_unsent_acts_of_round(case, nominations, since_changed_ids, rulebook)
+        unsent_acts = upgrade_message_recovery.list_unsent_acts_of_round(case, nominations, since_changed_ids, rulebook)
     else:
         reserved_ids = set(session.scalars(select(ReservationRow.nomination_id).filter_by(holder=case.chain)))
         listed_items = case.all_items if isinstance(case, Sitting) else case.recipients
@@ -124,13 +124,13 @@ def _list_unsent_messages(session: Session, case: ListCase) -> list[Message]:
             if nomination.id in reserved_ids or find_chain_that_lists(nomination) == case.chain
         ]
         if isinstance(case, Sitting):
-            unsent_acts = unsent_messages.list_unsent_acts_of_sitting(case, reserved_nominations)
+            unsent_acts = upgrade_message_recovery.list_unsent_acts_of_sitting(case, reserved_nominations)
         else:
-            unsent_acts = unsent_messages.list_unsent_acts_of_decision(case, reserved_nominations)
+            unsent_acts = upgrade_message_recovery.list_unsent_acts_of_decision(case, reserved_nominations)
 
     withdrawals = (
         build_withdrawal(nomination, case.chain, str(nomination.revision))
-        for nomination in unsent_messages.list_unsent_withdrawals(case, nominations, since_changed_ids)
+        for nomination in upgrade_message_recovery.list_unsent_withdrawals(case, nominations, since_changed_ids)
     )
     return [*address_to_nominations(unsent_acts), *withdrawals]
 

@@ -1,4 +1,4 @@
-"""Runs ``suyton.domain.consistency.people`` on a page of cases, decisions or linked records."""
+"""Runs ``suyton.domain.consistency.duplicate_awards_and_prizes`` on a page of cases, decisions or linked records."""
 
 from collections.abc import Collection, Iterable, Iterator
 from itertools import starmap
@@ -13,15 +13,15 @@ from suyton.adapters.persistence.decisions.final_checks import (
     read_final_checks,
 )
 from suyton.adapters.persistence.mapping import bundle_columns
+from suyton.adapters.persistence.records.linked_record_loading import read_subject_files
 from suyton.adapters.persistence.records.namesakes import map_namesakes_of_new_names, read_cases_of_people
 from suyton.adapters.persistence.records.record_links import read_linked_records
-from suyton.adapters.persistence.records.subject_files import read_subject_files
-from suyton.adapters.persistence.records.title_prizes import list_titles_in_force, map_nominees
+from suyton.adapters.persistence.records.same_day_prizes import list_titles_in_force, map_nominees
 from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow
 from suyton.adapters.persistence.tables.records import SubjectRow
 from suyton.domain.audit import UNMET_CONDITIONS_FACT, Entry
-from suyton.domain.consistency import people
+from suyton.domain.consistency import duplicate_awards_and_prizes
 from suyton.domain.decision.issuing import get_decision_date
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.state import Decision
@@ -51,7 +51,7 @@ def _find_repeated_awards(session: Session, checks: Iterable[FinalCheck]) -> Ite
     query = select(NominationRow.id, NominationRow.stage_since).where(NominationRow.id.in_(other_case_ids))
     award_times_by_case_id = dict(session.execute(query).all()) if other_case_ids else {}
     for case, repeats in cases_with_repeats:
-        yield from people.verify_awarded_once(case, repeats, award_times_by_case_id)
+        yield from duplicate_awards_and_prizes.verify_awarded_once(case, repeats, award_times_by_case_id)
 
 
 def _find_unrecorded_doubts(session: Session, checks: list[FinalCheck]) -> Iterator[Violation]:
@@ -74,7 +74,7 @@ def _find_unrecorded_doubts(session: Session, checks: list[FinalCheck]) -> Itera
 
     for check in checks_by_case_id.values():
         if award_entry := award_entries_by_chain.get(check.case.chain):
-            yield from people.verify_warnings_recorded(check, award_entry)
+            yield from duplicate_awards_and_prizes.verify_warnings_recorded(check, award_entry)
 
 
 def find_renamings_without_warning(session: Session, cases: Iterable[Nomination]) -> Iterator[Violation]:
@@ -101,16 +101,18 @@ def find_renamings_without_warning(session: Session, cases: Iterable[Nomination]
             session, [subject_file.linked for subject_file in subject_files], NominationRow.proposed_at < corrected_at
         )
         if any(earlier_cases_per_namesake) or any(subject_file.facts for subject_file in subject_files):
-            yield people.build_renaming_without_warning_violation(case)
+            yield duplicate_awards_and_prizes.build_renaming_without_warning_violation(case)
 
 
 def find_prizes_paid_twice(session: Session, issued_decisions: Iterable[Decision]) -> Iterator[Violation]:
     for day in sorted({get_decision_date(decision) for decision in issued_decisions if decision.is_title}):
         title_decisions = list_titles_in_force(session, day, DecisionRow.stage == DecisionStage.ISSUED)
-        yield from people.verify_only_highest_prize_paid(title_decisions, map_nominees(session, title_decisions))
+        yield from duplicate_awards_and_prizes.verify_only_highest_prize_paid(
+            title_decisions, map_nominees(session, title_decisions)
+        )
 
 
 def find_conflicting_records(session: Session, record_ids: Collection[str]) -> Iterator[Violation]:
     newest_records = dict.fromkeys(person.newest for person in read_linked_records(session, record_ids).values())
     for subject_file in read_subject_files(session, [*newest_records]):
-        yield from people.verify_linked_records_agree(subject_file)
+        yield from duplicate_awards_and_prizes.verify_linked_records_agree(subject_file)

@@ -12,7 +12,7 @@ from suyton.adapters.persistence.audit.log import insert_notice
 from suyton.adapters.persistence.tables.audit_log import BackupRow, JobFailureRow, NoticeRow
 from suyton.adapters.persistence.tables.organisation import ProvinceRow
 from suyton.adapters.persistence.transactions import Queries, take_advisory_lock
-from suyton.domain.authority import Role
+from suyton.domain.roles_and_permissions import Role
 from suyton.ports import Notice
 
 SERVICE_SUBJECT = "service:health"

@@ -10,13 +10,13 @@ from sqlalchemy.exc import SQLAlchemyError
 
 from suyton.adapters.persistence.audit.chain_heads import AuditMarks
 from suyton.adapters.persistence.case_queries import CaseQueries
-from suyton.adapters.persistence.cases.erasure import FILES_TO_DESTROY
+from suyton.adapters.persistence.cases.personal_data_erasure import FILES_TO_DESTROY
 from suyton.adapters.persistence.history.transparency_log import TransparencyLog
 from suyton.adapters.persistence.inserts import insert_if_absent
 from suyton.adapters.persistence.maintenance.consistency import ConsistencyChecks
 from suyton.adapters.persistence.maintenance.scheduled_jobs import Job, ScheduledJobs
 from suyton.adapters.persistence.mapping import dataclass_to_columns, from_row
-from suyton.adapters.persistence.queries.derived_columns import find_stale_columns
+from suyton.adapters.persistence.queries.stale_column_repair import find_stale_columns
 from suyton.adapters.persistence.tables.audit_log import VerificationRow
 from suyton.adapters.persistence.transactions import Queries, Transactions
 from suyton.domain.audit import BrokenLink, Verification

@@ -14,10 +14,10 @@ from suyton.adapters.persistence.audit.log import (
     insert_notices,
     lock_audit_chain,
 )
-from suyton.adapters.persistence.audit.parent_notices import build_parent_change_notices
+from suyton.adapters.persistence.audit.parent_unit_notices import build_parent_change_notices
 from suyton.adapters.persistence.cases.ballot_voters import restore_absorbed_voters
 from suyton.adapters.persistence.mapping import from_row, to_row
-from suyton.adapters.persistence.organisation.bloc_leaders import notify_of_changed_leads
+from suyton.adapters.persistence.organisation.bloc_leaders_after_mergers import notify_of_changed_leads
 from suyton.adapters.persistence.organisation.queries import (
     find_responsible_province,
     list_province_unit_ids,
@@ -38,18 +38,17 @@ from suyton.adapters.persistence.tables.organisation import (
 )
 from suyton.adapters.persistence.transactions import Queries
 from suyton.domain.audit import Receipt, hash_user_input
-from suyton.domain.authority import Actor
-from suyton.domain.calendar import to_local_date
 from suyton.domain.errors import Unknown
 from suyton.domain.procedure import Act, Scopes, Step
 from suyton.domain.request import check_expected_revision
-from suyton.domain.round.members import describe_bloc_year
+from suyton.domain.roles_and_permissions import Actor
+from suyton.domain.round.member_changes import describe_bloc_year
 from suyton.domain.round.state import BlocRound, build_round_id
 from suyton.domain.rules.award_rules import UnitKind
 from suyton.domain.units import blocs, unit_procedure
-from suyton.domain.units import changes as unit_changes
+from suyton.domain.units import lifecycle as unit_changes
 from suyton.domain.units.blocs import BlocYearStage
-from suyton.domain.units.changes import build_role_scopes
+from suyton.domain.units.lifecycle import build_role_scopes
 from suyton.domain.units.organisation import (
     Bloc,
     BlocYear,
@@ -61,6 +60,7 @@ from suyton.domain.units.organisation import (
     UnitHistory,
     UnitName,
 )
+from suyton.domain.working_days import to_local_date
 
 UnitChange = Callable[[UnitHistories, str, Act], Step[UnitHistory]]
 """A function that takes the current units, the standing body's id and the act, and returns the step."""

@@ -44,10 +44,10 @@ from suyton.adapters.persistence.tables.cases import (
 from suyton.adapters.persistence.tables.organisation import MovementRow
 from suyton.adapters.persistence.transactions import Queries, Transactions
 from suyton.domain.audit import Entry
-from suyton.domain.calendar import end_of_day, to_local_date
 from suyton.domain.nomination.history.as_of import PROPOSAL_TAGS, rewind_nomination
 from suyton.domain.nomination.procedure import CLOSED_STAGES
 from suyton.domain.nomination.state import Nomination
+from suyton.domain.working_days import end_of_day, to_local_date
 
 _HISTORY_TABLE = cast(Table, NominationHistoryRow.__table__)
 

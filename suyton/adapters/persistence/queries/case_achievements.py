@@ -9,7 +9,7 @@ from suyton.adapters.persistence.audit.state_hashes import group_chain_ids_by_ty
 from suyton.adapters.persistence.queries.visibility import EVERYTHING, Visibility, build_visibility_conditions
 from suyton.adapters.persistence.tables.cases import NominationRow, RoundRow
 from suyton.adapters.persistence.transactions import Queries
-from suyton.domain.chains import get_ballot_owner_chain
+from suyton.domain.case_references import get_ballot_owner_chain
 from suyton.domain.nomination.state import Deed
 from suyton.domain.task import Task
 

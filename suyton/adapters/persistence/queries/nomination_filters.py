@@ -10,11 +10,11 @@ from sqlalchemy.orm import InstrumentedAttribute
 from suyton.adapters.persistence.queries.as_of import (
     alias_nominations_as_of,
 )
-from suyton.adapters.persistence.queries.casework_filters import (
+from suyton.adapters.persistence.queries.officer_filters import (
     select_assigned_nomination_ids,
     select_own_nomination_ids,
 )
-from suyton.adapters.persistence.queries.deadlines import match_due_before
+from suyton.adapters.persistence.queries.overdue_filters import match_due_before
 from suyton.adapters.persistence.queries.tasks import build_recipient_filter
 from suyton.adapters.persistence.queries.visibility import EVERYTHING, Visibility, build_visibility_conditions
 from suyton.adapters.persistence.tables.audit_log import TaskRow
@@ -22,14 +22,14 @@ from suyton.adapters.persistence.tables.cases import (
     NominationCountRow,
     NominationRow,
 )
-from suyton.domain.authority import Actor
-from suyton.domain.calendar import start_of_day
-from suyton.domain.ministry_tables import TableLine
-from suyton.domain.names import fold_for_search
-from suyton.domain.nomination.casework import OfficerFilter
+from suyton.domain.ministry_report_tables import TableLine
+from suyton.domain.name_matching import fold_for_search
+from suyton.domain.nomination.officer_assignment import OfficerFilter
 from suyton.domain.nomination.procedure import CLOSED_STAGES, NominationStage
+from suyton.domain.roles_and_permissions import Actor
 from suyton.domain.rules.award_rules import CommendationKind, Occupation, SubjectKind
 from suyton.domain.units.organisation import UnitHistories
+from suyton.domain.working_days import start_of_day
 
 
 @dataclass(frozen=True)

@@ -23,11 +23,11 @@ from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.persistence.tables.cases import CaseRow, DecisionRow, NominationRow, RoundRow, SittingRow
 from suyton.adapters.persistence.tables.organisation import AccountRow, BlocRow
 from suyton.adapters.persistence.transactions import Queries
-from suyton.domain.calendar import HANOI
 from suyton.domain.decision.procedure import RENUMBERED
-from suyton.domain.decision.signatures import PAPER_ENTRY_TAGS
-from suyton.domain.names import fold_for_search
+from suyton.domain.decision.recorded_signatures import PAPER_ENTRY_TAGS
+from suyton.domain.name_matching import fold_for_search
 from suyton.domain.units.organisation import UnitHistories
+from suyton.domain.working_days import HANOI
 
 
 @dataclass(frozen=True)

@@ -9,10 +9,6 @@ from typing import Any
 from sqlalchemy import ColumnElement, Select, and_, case, func, or_, select, text
 from sqlalchemy.orm import Session
 
-from suyton.adapters.persistence.queries.casework_filters import (
-    select_assigned_nomination_ids,
-    select_own_nomination_ids,
-)
 from suyton.adapters.persistence.queries.nomination_queries import (
     LIST_ROW_COLUMNS,
     CaseIndexRow,
@@ -20,12 +16,16 @@ from suyton.adapters.persistence.queries.nomination_queries import (
     build_case_index_row,
     with_distinct_titles,
 )
+from suyton.adapters.persistence.queries.officer_filters import (
+    select_assigned_nomination_ids,
+    select_own_nomination_ids,
+)
 from suyton.adapters.persistence.queries.tasks import TASK_COLUMNS, build_recipient_filter, build_task
 from suyton.adapters.persistence.tables.audit_log import TaskRow
 from suyton.adapters.persistence.tables.cases import CaseworkRow, NominationRow
 from suyton.adapters.persistence.transactions import Queries
-from suyton.domain.authority import Actor, Role
 from suyton.domain.nomination.procedure import NominationAct
+from suyton.domain.roles_and_permissions import Actor, Role
 from suyton.domain.rules.award_rules import CommendationKind
 from suyton.domain.task import Task
 

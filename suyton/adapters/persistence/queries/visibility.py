@@ -15,8 +15,8 @@ from suyton.adapters.persistence.tables.cases import (
     SittingRow,
 )
 from suyton.adapters.persistence.tables.organisation import AppointmentRow, BlocRow, ProvinceRow, UnitRow
-from suyton.domain.authority import Actor
 from suyton.domain.decision.procedure import DecisionStage
+from suyton.domain.roles_and_permissions import Actor
 from suyton.domain.round.state import split_round_id
 
 

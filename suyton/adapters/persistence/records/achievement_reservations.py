@@ -13,12 +13,12 @@ from suyton.adapters.persistence.tables.cases import (
     NominationRow,
 )
 from suyton.adapters.persistence.tables.records import ClaimedAchievementRow
-from suyton.domain.nomination.reservations import (
+from suyton.domain.nomination.achievement_reservations import (
     Reservation,
     build_already_used_error,
 )
 from suyton.domain.nomination.state import Nomination
-from suyton.domain.record.periods import AchievementPeriod
+from suyton.domain.record.achievement_periods import AchievementPeriod
 from suyton.domain.record.record import InitiativeUse
 
 ClaimKey = tuple[str, str]

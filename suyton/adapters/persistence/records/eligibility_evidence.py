@@ -7,6 +7,11 @@ from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.organisation.rulebooks import find_archived_rulebook
 from suyton.adapters.persistence.records.achievement_reservations import read_achievement_periods, read_claim_holders
+from suyton.adapters.persistence.records.linked_record_loading import (
+    ReaderUnits,
+    build_subject_records,
+    read_subject_files,
+)
 from suyton.adapters.persistence.records.namesakes import read_namesakes
 from suyton.adapters.persistence.records.record_conflicts import (
     list_live_cases,
@@ -14,13 +19,12 @@ from suyton.adapters.persistence.records.record_conflicts import (
 from suyton.adapters.persistence.records.record_links import (
     find_record_of_unit,
 )
-from suyton.adapters.persistence.records.subject_files import ReaderUnits, build_subject_records, read_subject_files
 from suyton.adapters.persistence.tables.cases import NominationRow, RoundRow
 from suyton.domain.final_check.duplicate_awards import Repeated
 from suyton.domain.final_check.namesakes import list_namesake_repeats
+from suyton.domain.nomination.achievement_reservations import build_achievement_key
 from suyton.domain.nomination.appraisal import Evidence, EvidenceQuestion
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.domain.nomination.reservations import build_achievement_key
 from suyton.domain.record.fact_acts import Subject
 from suyton.domain.record.linked_records import LinkedRecords
 from suyton.domain.round.state import leads_bloc

@@ -13,8 +13,8 @@ from sqlalchemy.orm import Session
 from suyton.adapters.persistence.records.record_links import read_linked_records, select_linked_record_ids
 from suyton.adapters.persistence.records.stored_facts import read_facts_by_record
 from suyton.adapters.persistence.tables.records import FactRow, SubjectRow
+from suyton.domain.record.duplicate_facts import map_copies
 from suyton.domain.record.fact_acts import JUDGED_FACT_STATUSES, VALID_HONOUR_STATUSES, FactStanding
-from suyton.domain.record.fact_copies import map_copies
 from suyton.domain.record.record import FactKind, Honour, MemberHonours
 from suyton.domain.rules.award_rules import SubjectKind
 

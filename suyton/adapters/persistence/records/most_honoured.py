@@ -7,8 +7,8 @@ from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.queries.visibility import Visibility
+from suyton.adapters.persistence.records.linked_record_loading import build_subject_records, read_subject_files
 from suyton.adapters.persistence.records.record_links import read_linked_records
-from suyton.adapters.persistence.records.subject_files import build_subject_records, read_subject_files
 from suyton.adapters.persistence.tables.records import FactRow, SubjectRow
 from suyton.adapters.persistence.transactions import Queries
 from suyton.domain.record.fact_acts import VALID_HONOUR_STATUSES, Subject

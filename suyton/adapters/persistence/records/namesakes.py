@@ -9,10 +9,10 @@ from sqlalchemy import ColumnElement, or_, select
 from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.organisation.unit_histories import read_merged_units
-from suyton.adapters.persistence.records.record_candidates import load_record_candidates
+from suyton.adapters.persistence.records.identity_match_loading import load_record_candidates
+from suyton.adapters.persistence.records.linked_record_loading import build_subject_records, read_subject_files
+from suyton.adapters.persistence.records.name_mismatches import build_record_unit_filter
 from suyton.adapters.persistence.records.record_links import map_person_ids, read_linked_records, split_for_queries
-from suyton.adapters.persistence.records.subject_files import build_subject_records, read_subject_files
-from suyton.adapters.persistence.records.subject_names import build_record_unit_filter
 from suyton.adapters.persistence.tables.cases import NominationRow
 from suyton.adapters.persistence.tables.organisation import UnitRow
 from suyton.adapters.persistence.tables.records import SubjectRow

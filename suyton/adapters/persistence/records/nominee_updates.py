@@ -28,21 +28,21 @@ from suyton.adapters.persistence.tables.organisation import UnitRow
 from suyton.adapters.persistence.tables.records import ClaimedAchievementRow, FactRow, SubjectRow
 from suyton.domain import errors
 from suyton.domain.audit import RESTORED_NAME_FACT
-from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.nomination import appraisal
 from suyton.domain.nomination import procedure as nomination_procedure
-from suyton.domain.nomination.incidents import SPELLING_TAGS
-from suyton.domain.nomination.procedure import NominationAct, NominationStage, list_audit_tags
-from suyton.domain.nomination.reservations import (
+from suyton.domain.nomination.achievement_reservations import (
     RELEASING_STAGES,
     enters_reserving_stage,
     list_reserved_achievements,
 )
+from suyton.domain.nomination.outcomes_and_incidents import SPELLING_TAGS
+from suyton.domain.nomination.procedure import NominationAct, NominationStage, list_audit_tags
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.procedure import Act, Step
 from suyton.domain.record import fact_acts as fact_keeping
 from suyton.domain.record.fact_acts import Subject
 from suyton.domain.record.name_check import can_subject_be_both_kinds
+from suyton.domain.roles_and_permissions import SYSTEM_ACTOR
 
 _ALREADY_USED_ERRORS = errors.AchievementRewarded, errors.AwardHeldOnce, errors.InitiativeUsed
 

@@ -9,7 +9,6 @@ from suyton.adapters.persistence.decisions.final_checks import read_final_checks
 from suyton.adapters.persistence.records.namesakes import read_cases_of_people
 from suyton.adapters.persistence.records.record_links import read_linked_records
 from suyton.adapters.persistence.tables.cases import NominationRow
-from suyton.domain.authority import Role
 from suyton.domain.final_check.duplicate_awards import list_competing_cases
 from suyton.domain.nomination.procedure import GRANTED_STAGES, NominationStage
 from suyton.domain.nomination.state import Nomination
@@ -17,6 +16,7 @@ from suyton.domain.procedure import Step
 from suyton.domain.record.fact_acts import Subject
 from suyton.domain.record.linked_records import LinkedRecords
 from suyton.domain.record.record import Finding
+from suyton.domain.roles_and_permissions import Role
 from suyton.ports import Notice
 
 

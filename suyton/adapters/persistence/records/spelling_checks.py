@@ -2,8 +2,8 @@
 
 from sqlalchemy.orm import Session
 
+from suyton.adapters.persistence.records.name_mismatches import list_same_subject_nominations
 from suyton.adapters.persistence.records.namesakes import map_namesakes_of_new_names
-from suyton.adapters.persistence.records.subject_names import list_same_subject_nominations
 from suyton.domain.errors import NameInDraft, NameOfColleague, NameOnIssuedDecision
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.state import Nomination

@@ -9,9 +9,9 @@ from sqlalchemy.orm import Session
 from suyton.adapters.persistence.organisation.unit_histories import read_merged_units
 from suyton.adapters.persistence.records.record_links import split_for_queries
 from suyton.adapters.persistence.tables.audit_log import EntryRow
-from suyton.domain.calendar import to_local_date
 from suyton.domain.record.linked_records import LinkedRecords, Move
 from suyton.domain.record.linking import CARRIED, JOINED
+from suyton.domain.working_days import to_local_date
 
 
 def read_moves(session: Session, people_by_record_id: Mapping[str, LinkedRecords]) -> dict[str, Move]:

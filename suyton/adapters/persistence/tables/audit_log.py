@@ -8,9 +8,9 @@ from sqlalchemy.orm import Mapped, mapped_column
 
 from suyton.adapters.persistence.tables.base import BIG_ID, Base, EnumText, Json, Structured, partial_index_where
 from suyton.domain.audit import BrokenLink
-from suyton.domain.authority import Role
 from suyton.domain.documents import DocumentReference
 from suyton.domain.invariants import Violation
+from suyton.domain.roles_and_permissions import Role
 
 
 class ChainRow(Base):

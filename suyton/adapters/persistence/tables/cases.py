@@ -18,12 +18,11 @@ from suyton.adapters.persistence.tables.base import (
     deferred_json_column,
     partial_index_where,
 )
-from suyton.domain.calendar import HANOI
 from suyton.domain.decision.issuing import PaperStage
 from suyton.domain.decision.printed_drafts import PrintContent
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.state import Decision, DecisionKind
-from suyton.domain.names import fold_for_search
+from suyton.domain.name_matching import fold_for_search
 from suyton.domain.nomination.duplicate_dossiers import hash_summary
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.state import Nomination
@@ -33,6 +32,7 @@ from suyton.domain.round.state import BlocRound
 from suyton.domain.rules.award_rules import CommendationKind, Occupation, SubjectKind
 from suyton.domain.sitting.state import Sitting
 from suyton.domain.text.sort_keys import vietnamese_sort_key
+from suyton.domain.working_days import HANOI
 from suyton.version import VERSION
 
 
@@ -175,7 +175,7 @@ class NominationHistoryRow(NominationIndexColumns, Base):
 
 
 class CaseworkRow(Base):
-    """The officer last assigned to a dossier; ``casework_filters.py`` checks that the officer still serves."""
+    """The officer last assigned to a dossier; ``officer_filters.py`` checks that the officer still serves."""
 
     __tablename__ = "casework"
 

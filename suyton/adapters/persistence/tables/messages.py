@@ -6,8 +6,8 @@ from sqlalchemy import Index
 from sqlalchemy.orm import Mapped, mapped_column
 
 from suyton.adapters.persistence.tables.base import BIG_ID, Base, Structured, partial_index_where
-from suyton.domain.nomination.list_acts import ListAct
-from suyton.domain.signals import NominationWithdrawn
+from suyton.domain.case_messages import NominationWithdrawn
+from suyton.domain.nomination.acts_from_other_cases import ListAct
 
 
 class MessageRow(Base):

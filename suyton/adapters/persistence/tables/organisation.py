@@ -6,8 +6,8 @@ from sqlalchemy import BigInteger, BindParameter, ColumnElement, ForeignKey, Ind
 from sqlalchemy.orm import Mapped, mapped_column
 
 from suyton.adapters.persistence.tables.base import Base, EnumText, StateRow, Structured, deferred_json_column
-from suyton.domain.authority import PaperAssignment, Role
 from suyton.domain.movement.state import Movement
+from suyton.domain.roles_and_permissions import PaperAssignment, Role
 from suyton.domain.rules.award_rules import UnitKind
 from suyton.domain.units.document_settings import OwnPapers
 from suyton.domain.units.organisation import Seat

@@ -44,7 +44,7 @@ def read_with_formatting(data: bytes, limits: ReadLimits = LIMITS) -> tuple[Work
 
 
 def _read_values_only(data: bytes, limits: ReadLimits) -> tuple[WorksheetPage, ...]:
-    from suyton.adapters.spreadsheets.formats.fallback import read_with_calamine  # slow to import
+    from suyton.adapters.spreadsheets.formats.fallback_reader import read_with_calamine  # slow to import
 
     builder = WorkbookBuilder(limits, lacks_formatting=True)
     read_with_calamine(data, builder)

@@ -11,13 +11,6 @@ from suyton.domain.decision.requests.base import OnDecision as OnDecision
 from suyton.domain.decision.requests.base import build_prize_audit_facts as build_prize_audit_facts
 from suyton.domain.decision.requests.base import mark_issued_and_maybe_published as mark_issued_and_maybe_published
 from suyton.domain.decision.requests.base import with_first_golden_number as with_first_golden_number
-from suyton.domain.decision.requests.changes import PublishDecision as PublishDecision
-from suyton.domain.decision.requests.changes import Reassign as Reassign
-from suyton.domain.decision.requests.changes import SendBack as SendBack
-from suyton.domain.decision.requests.changes import StrikeRecipient as StrikeRecipient
-from suyton.domain.decision.requests.changes import TakeBackDraft as TakeBackDraft
-from suyton.domain.decision.requests.changes import UnpublishDecision as UnpublishDecision
-from suyton.domain.decision.requests.changes import WordMerit as WordMerit
 from suyton.domain.decision.requests.main_steps import Draft as Draft
 from suyton.domain.decision.requests.main_steps import HandInSigned as HandInSigned
 from suyton.domain.decision.requests.main_steps import Issue as Issue
@@ -35,6 +28,13 @@ from suyton.domain.decision.requests.on_paper import DeclineAnnulment as Decline
 from suyton.domain.decision.requests.on_paper import IssueOnPaper as IssueOnPaper
 from suyton.domain.decision.requests.on_paper import OnPaper as OnPaper
 from suyton.domain.decision.requests.on_paper import RequestAnnulment as RequestAnnulment
+from suyton.domain.decision.requests.publishing_and_draft_changes import PublishDecision as PublishDecision
+from suyton.domain.decision.requests.publishing_and_draft_changes import Reassign as Reassign
+from suyton.domain.decision.requests.publishing_and_draft_changes import SendBack as SendBack
+from suyton.domain.decision.requests.publishing_and_draft_changes import StrikeRecipient as StrikeRecipient
+from suyton.domain.decision.requests.publishing_and_draft_changes import TakeBackDraft as TakeBackDraft
+from suyton.domain.decision.requests.publishing_and_draft_changes import UnpublishDecision as UnpublishDecision
+from suyton.domain.decision.requests.publishing_and_draft_changes import WordMerit as WordMerit
 from suyton.domain.decision.requests.review import ClearDraft as ClearDraft
 from suyton.domain.decision.requests.review import OnReview as OnReview
 from suyton.domain.decision.requests.review import ReturnDraft as ReturnDraft

@@ -4,8 +4,7 @@ from dataclasses import dataclass, replace
 from typing import Annotated
 
 from suyton.domain import errors
-from suyton.domain.authority import Assignment
-from suyton.domain.calendar import to_local_date
+from suyton.domain.decision.changes_since_reading import CONTENT_CHANGED_FACT, does_preparation_change_content
 from suyton.domain.decision.drafting import check_correction_or_cancellation, check_ready_for_decision
 from suyton.domain.decision.issuing import with_base_wage, with_recipients, with_signing_capacity
 from suyton.domain.decision.procedure import DecisionAct
@@ -19,15 +18,16 @@ from suyton.domain.decision.requests.base import (
     with_first_golden_number,
 )
 from suyton.domain.decision.signers import check_actor_is_signer, check_role_may_sign, check_signer_or_drafting_office
-from suyton.domain.decision.stale_reads import CONTENT_CHANGED_FACT, does_preparation_change_content
 from suyton.domain.decision.state import Decision, DecisionKind, check_cleared, format_decision_number
-from suyton.domain.endpoint import Endpoint, example_file
+from suyton.domain.endpoint_declaration import Endpoint, example_file
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.nomination.time_limits import artefact_exchange_deadline, issue_deadline, signing_deadline
 from suyton.domain.procedure import Act, Change, Step, build_case_step
 from suyton.domain.request import File, LookedUp, Reason, Remark
+from suyton.domain.roles_and_permissions import Assignment
 from suyton.domain.rules.award_rules import BaseWage
 from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.working_days import to_local_date
 
 
 @dataclass(frozen=True)

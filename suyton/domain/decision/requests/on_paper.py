@@ -6,9 +6,7 @@ from typing import Annotated
 
 from suyton.domain import errors
 from suyton.domain.audit import HASHED_IF_SET
-from suyton.domain.authority import Assignment, Role
-from suyton.domain.calendar import end_of_day, to_local_date
-from suyton.domain.decision.annulment import revert_entry_to_draft
+from suyton.domain.decision.hand_signed_annulment import revert_entry_to_draft
 from suyton.domain.decision.issuing import with_calculated_prizes, with_paper_signer_and_capacity, with_recipients
 from suyton.domain.decision.requests.base import (
     DrawnPaper,
@@ -19,11 +17,13 @@ from suyton.domain.decision.requests.base import (
 )
 from suyton.domain.decision.signers import check_role_may_sign
 from suyton.domain.decision.state import AnnulmentRequest, Decision, Signer, check_cleared, format_decision_number
-from suyton.domain.endpoint import Endpoint, example_file
+from suyton.domain.endpoint_declaration import Endpoint, example_file
 from suyton.domain.procedure import Act, Change, Step, build_case_step
 from suyton.domain.request import File, Files, LookedUp, Reason, Remark
+from suyton.domain.roles_and_permissions import Assignment, Role
 from suyton.domain.rules.award_rules import BaseWage
 from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.working_days import end_of_day, to_local_date
 
 PAPER_ORIGINAL_KIND = "paper_original"
 """The file kind of the scan of a decision signed by hand."""

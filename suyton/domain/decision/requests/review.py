@@ -3,14 +3,14 @@
 from dataclasses import replace
 
 from suyton.domain import errors
-from suyton.domain.authority import Role
+from suyton.domain.decision.draft_review import Clearance, ReviewStep
 from suyton.domain.decision.requests.base import OnDecision
-from suyton.domain.decision.review import Clearance, ReviewStep
 from suyton.domain.decision.state import Decision, build_role_scopes
-from suyton.domain.endpoint import Endpoint
+from suyton.domain.endpoint_declaration import Endpoint
 from suyton.domain.nomination.time_limits import signing_deadline
 from suyton.domain.procedure import Act, Change, Scopes
 from suyton.domain.request import Reason, Remark
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.rules.rulebook import Rulebook
 
 

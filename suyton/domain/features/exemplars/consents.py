@@ -4,7 +4,7 @@ from collections.abc import Iterable, Sequence
 
 from suyton.domain.audit import Entry
 from suyton.domain.errors import ConsentPaperWithdrawn
-from suyton.domain.names import canonicalize_name, is_same_name
+from suyton.domain.name_matching import canonicalize_name, is_same_name
 
 RECORDED = "unit:consent:recorded"
 WITHDRAWN = "unit:consent:withdrawn"

@@ -20,7 +20,7 @@ from suyton.domain.features.exemplars.model import (
     ShownPerson,
     build_exemplar_id,
 )
-from suyton.domain.names import is_same_name
+from suyton.domain.name_matching import is_same_name
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.procedure import Act, Step, build_case_step

@@ -12,13 +12,13 @@ from enum import StrEnum
 from itertools import accumulate
 
 from suyton.domain.audit import EXEMPLAR_FORGOTTEN_TAG, hash_user_input
-from suyton.domain.authority import Role
-from suyton.domain.calendar import end_of_day
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import Unknown
 from suyton.domain.exception_kinds import CORRECTION, USUAL
 from suyton.domain.procedure import Procedure, define_transition
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.task import Task
+from suyton.domain.working_days import end_of_day
 
 
 class ExemplarStage(StrEnum):

@@ -6,7 +6,7 @@ from datetime import date
 from decimal import Decimal
 
 from suyton.domain.features.exemplars.model import Exemplar, ExemplarAward, Method, Sector
-from suyton.domain.names import fold_for_search
+from suyton.domain.name_matching import fold_for_search
 
 
 @dataclass(frozen=True)

@@ -6,9 +6,7 @@ from datetime import date
 
 from suyton.domain import errors
 from suyton.domain.audit import HASHED_IF_SET
-from suyton.domain.authority import Role
-from suyton.domain.calendar import end_of_day, to_local_date
-from suyton.domain.endpoint import EXAMPLE_ID, Endpoint, example_file
+from suyton.domain.endpoint_declaration import EXAMPLE_ID, Endpoint, example_file
 from suyton.domain.features.exemplars.lifecycle import erase_exemplar_content
 from suyton.domain.features.exemplars.model import (
     PROCEDURE,
@@ -21,11 +19,13 @@ from suyton.domain.features.exemplars.model import (
     Uptake,
     UptakeStanding,
 )
-from suyton.domain.names import canonicalize_name, is_same_name
+from suyton.domain.name_matching import canonicalize_name, is_same_name
 from suyton.domain.nomination.time_limits import compute_reminder_time
 from suyton.domain.procedure import Act, Change, Scopes
 from suyton.domain.request import Figure, File, Files, Reason, Remark, Request, Text
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.working_days import end_of_day, to_local_date
 
 MAX_METHOD_DAYS = 3650
 

@@ -8,10 +8,10 @@ from dataclasses import dataclass, replace
 from datetime import datetime
 from enum import StrEnum
 
-from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.documents import DocumentReference
 from suyton.domain.exception_kinds import ON_PAPER, UNDO, USUAL
 from suyton.domain.procedure import Act, Procedure, Step, build_audit_entry, define_transition
+from suyton.domain.roles_and_permissions import SYSTEM_ACTOR, Role
 
 
 class ImportStage(StrEnum):

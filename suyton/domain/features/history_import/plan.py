@@ -7,9 +7,9 @@ from datetime import date
 from typing import Protocol
 
 from suyton.domain.errors import FactInvalid
-from suyton.domain.names import is_same_name
+from suyton.domain.name_matching import is_same_name
+from suyton.domain.record.duplicate_facts import build_fact_key, is_same_award
 from suyton.domain.record.fact_acts import JUDGED_FACT_STATUSES, FactStanding, RecordedFact, Subject
-from suyton.domain.record.fact_copies import build_fact_key, is_same_award
 from suyton.domain.record.identity import (
     MatchOutcome,
     SubjectIdentity,

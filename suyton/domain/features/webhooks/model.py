@@ -13,14 +13,14 @@ from typing import Annotated
 from urllib.parse import urlsplit
 
 from suyton.domain import errors
-from suyton.domain.authority import SYSTEM_ACTOR, Role
-from suyton.domain.endpoint import Endpoint
+from suyton.domain.endpoint_declaration import Endpoint
 from suyton.domain.exception_kinds import USUAL
 from suyton.domain.procedure import Act, Change, Procedure, Scopes, Step, build_case_step, define_transition
 from suyton.domain.request import LookedUp, Reason, Request
+from suyton.domain.roles_and_permissions import SYSTEM_ACTOR, Role
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.task import Task
-from suyton.domain.text.urls import remove_credentials
+from suyton.domain.text.url_redaction import remove_credentials
 
 
 class SubscriptionStage(StrEnum):

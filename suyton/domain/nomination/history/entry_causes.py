@@ -9,10 +9,9 @@ from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
 from suyton.domain.audit import Cause, Entry, RecordedSignature
-from suyton.domain.authority import Role
 from suyton.domain.decision.procedure import ISSUED_ON_PAPER
 from suyton.domain.decision.procedure import PROCEDURE as DECISION
-from suyton.domain.decision.signatures import (
+from suyton.domain.decision.recorded_signatures import (
     OFFICE_ENTRY_TAGS,
     SIGNATURE_TAGS,
     SUPERSEDING_TAGS,
@@ -20,6 +19,7 @@ from suyton.domain.decision.signatures import (
     read_recorded_signature,
 )
 from suyton.domain.nomination.procedure import PROCEDURE
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.round.procedure import PROCEDURE as ROUND
 from suyton.domain.sitting.procedure import PROCEDURE as SITTING
 from suyton.domain.units.organisation import Seat

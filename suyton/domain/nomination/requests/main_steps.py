@@ -7,18 +7,17 @@ from typing import Annotated, Literal
 
 from suyton.domain import errors
 from suyton.domain.audit import HASHED_IF_SET
-from suyton.domain.calendar import to_local_date
 from suyton.domain.citation_text import check_merit_length, normalize_merit
 from suyton.domain.documents import OTHER_KIND, DocumentReference
-from suyton.domain.endpoint import EXAMPLE_FILE, Endpoint
-from suyton.domain.nomination import appraisal, opinions
+from suyton.domain.endpoint_declaration import EXAMPLE_FILE, Endpoint
+from suyton.domain.nomination import appraisal, opinions_and_objections
+from suyton.domain.nomination.acts_from_other_cases import record_dossier_arrival
 from suyton.domain.nomination.appraisal import Judgement
 from suyton.domain.nomination.candidature import allows_new_attempt, find_contradicting_year
 from suyton.domain.nomination.dossier import check_dossier_complete
 from suyton.domain.nomination.history.dossier_versions import ADDED_FACT, REMOVED_FACT, build_file_id
-from suyton.domain.nomination.incidents import AllowanceReason
-from suyton.domain.nomination.list_acts import record_dossier_arrival
 from suyton.domain.nomination.nominee_details import Honorific
+from suyton.domain.nomination.outcomes_and_incidents import AllowanceReason
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.requests.base import UNIT, OnNomination
 from suyton.domain.nomination.state import Nomination, is_refused_for_papers
@@ -28,6 +27,7 @@ from suyton.domain.record.condition_measures import choose_initiatives
 from suyton.domain.request import Files, Id, Line, LookedUp, Reason, Remark, Text
 from suyton.domain.rules.award_rules import CommendationKind
 from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.working_days import to_local_date
 
 
 class Propose(OnNomination):
@@ -193,7 +193,7 @@ class PassAppraisal(OnNomination):
             raise errors.LateUnwaived(
                 last_day=to_local_date(lateness.last_day).isoformat(), role=rulebook.lateness_waived_by
             )
-        opinions.check_opinions_and_objections_settled(case, act.at, is_after_council=False)
+        opinions_and_objections.check_opinions_and_objections_settled(case, act.at, is_after_council=False)
 
         details = {"own_unit": case.unit_name} if act.actor.holds(UNIT, case.unit_id, act.at) else {}
         if self.judgement is None:
@@ -227,7 +227,7 @@ class ConcludeOpinions(OnNomination):
     ]
 
     def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
-        opinions.check_opinions_and_objections_settled(case, act.at, is_after_council=True)
+        opinions_and_objections.check_opinions_and_objections_settled(case, act.at, is_after_council=True)
         return Change(case)
 
 

@@ -6,10 +6,10 @@ The acts in `main_steps.py` give only a total score, and those in `score_sheets.
 from suyton.domain.round.requests.base import Endings as Endings
 from suyton.domain.round.requests.base import OnCandidates as OnCandidates
 from suyton.domain.round.requests.base import OnRound as OnRound
-from suyton.domain.round.requests.changes import ChangeMembers as ChangeMembers
-from suyton.domain.round.requests.changes import ExtendBallot as ExtendBallot
-from suyton.domain.round.requests.changes import ExtendScoring as ExtendScoring
-from suyton.domain.round.requests.changes import TakeBackRoundAct as TakeBackRoundAct
+from suyton.domain.round.requests.changes_and_undo import ChangeMembers as ChangeMembers
+from suyton.domain.round.requests.changes_and_undo import ExtendBallot as ExtendBallot
+from suyton.domain.round.requests.changes_and_undo import ExtendScoring as ExtendScoring
+from suyton.domain.round.requests.changes_and_undo import TakeBackRoundAct as TakeBackRoundAct
 from suyton.domain.round.requests.cross_checks import AssignChecks as AssignChecks
 from suyton.domain.round.requests.cross_checks import DisputeCheck as DisputeCheck
 from suyton.domain.round.requests.cross_checks import suggest_cross_checkers as suggest_cross_checkers

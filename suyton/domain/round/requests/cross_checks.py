@@ -3,7 +3,7 @@
 from dataclasses import replace
 
 from suyton.domain import errors
-from suyton.domain.endpoint import Endpoint
+from suyton.domain.endpoint_declaration import Endpoint
 from suyton.domain.procedure import Act, Change, Scopes
 from suyton.domain.request import Reason
 from suyton.domain.round import score_table

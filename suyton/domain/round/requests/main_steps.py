@@ -10,8 +10,7 @@ from suyton.domain import errors
 from suyton.domain.audit import CORRECTED_SCORES_FACT, HASHED_IF_SET
 from suyton.domain.ballot import paper_count, ties
 from suyton.domain.ballot.ballot import Candidate, build_meeting_audit_facts, build_meeting_place_and_tellers
-from suyton.domain.calendar import check_deadline_in_future
-from suyton.domain.endpoint import Endpoint, example_file
+from suyton.domain.endpoint_declaration import Endpoint, example_file
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.procedure import Act, Change, Scopes
 from suyton.domain.request import Files, LookedUp, Reason, Remark
@@ -27,6 +26,7 @@ from suyton.domain.round.score_table import FinalScore
 from suyton.domain.round.state import BlocRound, build_role_scopes
 from suyton.domain.rules.policies import YearPlan
 from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.working_days import check_deadline_in_future
 
 
 class OpenRound(OnRound):

@@ -9,8 +9,7 @@ from suyton.domain import errors
 from suyton.domain.audit import HASHED_IF_SET
 from suyton.domain.ballot import paper_count
 from suyton.domain.ballot.paper_count import PaperCount, PaperVotes
-from suyton.domain.calendar import HANOI
-from suyton.domain.endpoint import EXAMPLE_ID, Endpoint, example_file
+from suyton.domain.endpoint_declaration import EXAMPLE_ID, Endpoint, example_file
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.procedure import Act, Change
 from suyton.domain.request import File, LookedUp, Reason
@@ -19,6 +18,7 @@ from suyton.domain.round import paper_count_effects, paper_vote
 from suyton.domain.round.requests.base import Endings, OnCandidates, OnRound
 from suyton.domain.round.state import BlocRound
 from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.working_days import HANOI
 
 
 class EnterPaperCount(OnCandidates):

@@ -4,14 +4,14 @@ from dataclasses import replace
 from datetime import datetime
 
 from suyton.domain import errors
-from suyton.domain.calendar import check_deadline_in_future
-from suyton.domain.endpoint import Endpoint, example_file
+from suyton.domain.endpoint_declaration import Endpoint, example_file
 from suyton.domain.procedure import Act, Change, Scopes
 from suyton.domain.request import Files, Reason, Text
-from suyton.domain.round.plan import Registration, build_year_plan
+from suyton.domain.round.plan_and_targets import Registration, build_year_plan
 from suyton.domain.round.requests.base import OnRound
 from suyton.domain.round.state import BlocRound, build_role_scopes, with_unit_scores
 from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.working_days import check_deadline_in_future
 
 
 class LaunchYear(OnRound):

@@ -8,7 +8,7 @@ from decimal import Decimal
 from suyton.domain import errors
 from suyton.domain.audit import HASHED_IF_SET
 from suyton.domain.documents import DocumentReference
-from suyton.domain.endpoint import Endpoint, example_file
+from suyton.domain.endpoint_declaration import Endpoint, example_file
 from suyton.domain.procedure import Act, Change, Scopes, Step, build_case_step
 from suyton.domain.request import Reason, Remark
 from suyton.domain.round import score_table, scores

@@ -6,13 +6,13 @@ from typing import Annotated
 
 from suyton.domain import errors
 from suyton.domain.ballot import paper_count, ties
-from suyton.domain.calendar import check_deadline_in_future
-from suyton.domain.endpoint import Endpoint
+from suyton.domain.endpoint_declaration import Endpoint
 from suyton.domain.procedure import Act, Change
 from suyton.domain.request import LookedUp, Reason
 from suyton.domain.round.requests.base import Endings, OnRound
 from suyton.domain.round.state import BlocRound, build_award_ballot_rule
 from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.working_days import check_deadline_in_future
 
 
 class BreakTie(OnRound):

@@ -8,15 +8,14 @@ from typing import Annotated
 from suyton.domain import errors
 from suyton.domain.ballot import paper_count
 from suyton.domain.ballot.ballot import build_meeting_audit_facts, build_meeting_place_and_tellers
-from suyton.domain.calendar import HANOI, check_deadline_in_future
-from suyton.domain.endpoint import EXAMPLE_ID, Endpoint
-from suyton.domain.nomination.list_acts import build_ballot_candidate, check_ready_for_sitting
+from suyton.domain.endpoint_declaration import EXAMPLE_ID, Endpoint
+from suyton.domain.nomination.acts_from_other_cases import build_ballot_candidate, check_ready_for_sitting
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.procedure import Act, Change, Step, build_case_step
 from suyton.domain.request import LookedUp
 from suyton.domain.rules.award_rules import VoteBy
-from suyton.domain.rules.list_rules import CaseRules, check_can_share_sitting
 from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.rules.sitting_and_decision_rules import CaseRules, check_can_share_sitting
 from suyton.domain.sitting import agenda_items, attendance, vote_entitlement
 from suyton.domain.sitting.attendance import compute_attendance_quorum
 from suyton.domain.sitting.procedure import PROCEDURE, SittingAct
@@ -30,6 +29,7 @@ from suyton.domain.sitting.requests.base import (
 )
 from suyton.domain.sitting.state import Guest, Sitting, require_permission
 from suyton.domain.units.organisation import Seat
+from suyton.domain.working_days import HANOI, check_deadline_in_future
 
 
 class Convene(OnSitting):

@@ -1,4 +1,4 @@
-"""The acts on a province's settings. Those on its own rules are in `own_rule_requests.py`."""
+"""The acts on a province's settings. Those on its own rules are in `province_rule_requests.py`."""
 
 from suyton.domain.units.province_requests.administration import DemandKeys, HandOver, SeatCouncil
 from suyton.domain.units.province_requests.documents import (

@@ -8,17 +8,17 @@ from datetime import date, datetime
 from typing import Annotated
 
 from suyton.domain import errors
-from suyton.domain.authority import PASSKEY_ROLES, Actor, Appointment, Role
-from suyton.domain.calendar import to_local_date
-from suyton.domain.chains import parse_chain
-from suyton.domain.endpoint import Endpoint
-from suyton.domain.names import slugify_name
+from suyton.domain.case_references import parse_chain
+from suyton.domain.endpoint_declaration import Endpoint
+from suyton.domain.name_matching import slugify_name
 from suyton.domain.procedure import Act, Change, drop_empty_values
 from suyton.domain.request import LookedUp
+from suyton.domain.roles_and_permissions import PASSKEY_ROLES, Actor, Appointment, Role
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.units.organisation import Council, Province
 from suyton.domain.units.province_procedure import ProvinceStage
 from suyton.domain.units.province_settings import Handover, OnProvinceSettings, ProvinceSettings
+from suyton.domain.working_days import to_local_date
 
 
 class FoundProvince(OnProvinceSettings):

@@ -6,7 +6,7 @@ from decimal import Decimal
 from suyton.domain import errors
 from suyton.domain.decision.state import format_decision_number
 from suyton.domain.documents import DraftPaper
-from suyton.domain.endpoint import Endpoint, example_file
+from suyton.domain.endpoint_declaration import Endpoint, example_file
 from suyton.domain.procedure import Act, Change, drop_empty_values
 from suyton.domain.request import File, Reason
 from suyton.domain.rules.rulebook import Rulebook

@@ -5,12 +5,12 @@ from dataclasses import dataclass, field, replace
 from typing import Annotated
 
 from suyton.domain import errors
-from suyton.domain.authority import Role
 from suyton.domain.decision.signing_mode import SigningMode
 from suyton.domain.documents import MEDIA_TYPES, DocumentReference
-from suyton.domain.endpoint import Endpoint, example_file
+from suyton.domain.endpoint_declaration import Endpoint, example_file
 from suyton.domain.procedure import Act, Change, drop_empty_values
 from suyton.domain.request import File, LookedUp, Reason
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.units.document_settings import OwnPapers, signature_picture_path
 from suyton.domain.units.province_settings import OnProvinceSettings, ProvinceSettings

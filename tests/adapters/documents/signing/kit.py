@@ -10,14 +10,14 @@ from unittest.mock import patch
 import pytest
 from pyhanko.sign.fields import FieldMDPAction, FieldMDPSpec
 
-from suyton.adapters.documents.rendering import RenderedPdf, TypstRenderer
 from suyton.adapters.documents.signing.appearance import AppearanceRenderer
 from suyton.adapters.documents.signing.checker import PadesChecker
 from suyton.adapters.documents.signing.keys import KeyRing
 from suyton.adapters.documents.signing.number_fields import FILLABLE_FIELDS, SIGNATURE_FIELD_LOCKS, NumberFields
 from suyton.adapters.documents.signing.signer import PadesSigner
 from suyton.adapters.documents.signing.trust_store import TrustFolder
-from suyton.domain.decision.signature_checks import SignatureFacts
+from suyton.adapters.documents.typst_rendering import RenderedPdf, TypstRenderer
+from suyton.domain.decision.signature_check_results import SignatureFacts
 from suyton.domain.documents import DocumentKind
 from suyton.domain.errors import DomainError
 from suyton.ports.documents import SEAL, SIGNATURE, SignatureSpec

@@ -8,10 +8,10 @@ from pyhanko.pdf_utils.incremental_writer import IncrementalPdfFileWriter
 from pyhanko.sign.fields import MDPPerm, SigFieldSpec, SigSeedSubFilter, append_signature_field
 from pyhanko.sign.signers import PdfSignatureMetadata, PdfSigner
 
-from suyton.adapters.documents.rendering import FieldPosition
 from suyton.adapters.documents.signing import keys
 from suyton.adapters.documents.signing.incremental_update import Revision
 from suyton.adapters.documents.signing.number_fields import convert_to_pdf_rect
+from suyton.adapters.documents.typst_rendering import FieldPosition
 from suyton.ports.documents import SEAL, SIGNATURE
 from tests.adapters.documents.signing.kit import SigningKit
 

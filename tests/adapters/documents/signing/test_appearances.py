@@ -12,8 +12,8 @@ import pytest
 from PIL import Image
 from pypdf import PdfReader
 
-from suyton.adapters.documents.rendering import FieldPosition
 from suyton.adapters.documents.signing.number_fields import ANNEX_NUMBER
+from suyton.adapters.documents.typst_rendering import FieldPosition
 from suyton.demo.signature_pictures import render_demo_seal_png, render_demo_signature_png
 from suyton.ports.documents import SEAL, SIGNATURE
 from tests.adapters.documents.samples import render_paper

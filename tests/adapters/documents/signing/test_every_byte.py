@@ -19,7 +19,7 @@ from asn1crypto.parser import peek
 from cryptography.hazmat.primitives.serialization import Encoding
 
 from suyton.adapters.documents.signing import checker
-from suyton.domain.decision.signature_checks import Examination
+from suyton.domain.decision.signature_check_results import Examination
 from tests.adapters.documents.signing.kit import SigningKit
 
 pytestmark = [pytest.mark.exhaustive, pytest.mark.longest]

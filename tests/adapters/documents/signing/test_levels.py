@@ -12,7 +12,7 @@ import pytest
 from suyton.adapters.documents.signing.checker import PadesChecker
 from suyton.adapters.documents.signing.signer import PadesLevel, PadesSigner
 from suyton.adapters.documents.signing.trust_store import TrustFolder
-from suyton.domain.decision.certificates import Certificate
+from suyton.domain.decision.signing_certificates import Certificate
 from suyton.ports.documents import SEAL, SIGNATURE, SignatureSpec
 from tests.adapters.documents.signing.kit import (
     APPEARANCES,

@@ -12,7 +12,7 @@ from io import BytesIO
 import pytest
 from pypdf import PdfReader
 
-from suyton.adapters.documents.rendering import FieldPosition
+from suyton.adapters.documents.typst_rendering import FieldPosition
 from suyton.ports.documents import SEAL, SIGNATURE
 from tests.adapters.documents.signing.kit import (
     CHAIRMAN,

@@ -11,7 +11,7 @@ import pytest
 from pyhanko.sign.fields import MDPPerm
 from pypdf import PdfReader, PdfWriter
 
-from suyton.adapters.documents.rendering import FieldPosition
+from suyton.adapters.documents.typst_rendering import FieldPosition
 from suyton.ports.documents import SEAL, SIGNATURE
 from tests.adapters.documents.signing.kit import (
     CHAIRMAN,

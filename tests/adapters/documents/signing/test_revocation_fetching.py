@@ -13,7 +13,7 @@ from asn1crypto import x509
 from pyhanko.pdf_utils.reader import PdfFileReader
 
 from suyton.adapters.documents.signing import revocation_fetching
-from suyton.adapters.documents.signing.authorities import iter_authorities
+from suyton.adapters.documents.signing.certificate_authority_status import iter_authorities
 from suyton.adapters.documents.signing.checker import PadesChecker
 from suyton.adapters.documents.signing.sandboxed_checker import SandboxedExaminer
 from suyton.adapters.documents.signing.signer import PadesLevel

@@ -11,7 +11,7 @@ from cryptography import x509
 from cryptography.hazmat.primitives.hashes import SHA256
 from cryptography.hazmat.primitives.serialization import Encoding
 
-from suyton.adapters.documents.signing.revocation_memory import remember_revocations
+from suyton.adapters.documents.signing.revocation_archive import remember_revocations
 from suyton.adapters.documents.signing.sandboxed_checker import SandboxedExaminer
 from suyton.adapters.documents.signing.trust_store import TrustFolder
 from tests.adapters.documents.signing.fetching_service import HOUR, FetchingService

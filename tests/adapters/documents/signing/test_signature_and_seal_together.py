@@ -13,9 +13,9 @@ from pyhanko.pdf_utils.generic import DictionaryObject, NameObject
 from pyhanko.pdf_utils.reader import PdfFileReader
 from pyhanko.sign.fields import MDPPerm, SigFieldSpec, append_signature_field
 
-from suyton.adapters.documents.rendering import FieldPosition
 from suyton.adapters.documents.signing.incremental_update import Revision
 from suyton.adapters.documents.signing.number_fields import convert_to_pdf_rect
+from suyton.adapters.documents.typst_rendering import FieldPosition
 from suyton.domain.errors import EarlierSignatureInvalid
 from suyton.ports.documents import DATE, SEAL, SIGNATURE, SignatureSpec
 from tests.adapters.documents.signing.kit import (

@@ -8,16 +8,16 @@ from io import BytesIO
 
 import pytest
 
-from suyton.adapters.documents.decision_papers import DecisionRenderer
+from suyton.adapters.documents.decision_pdf_rendering import DecisionRenderer
+from suyton.adapters.documents.folder_store import FolderStore
 from suyton.adapters.documents.letterheads import IssuingOffices
 from suyton.adapters.documents.mirrored_files import MirroredFiles
-from suyton.adapters.documents.signing.authorities import iter_authorities
-from suyton.adapters.documents.signing.authority_files import split_authority_file
+from suyton.adapters.documents.signing.certificate_authority_status import iter_authorities
 from suyton.adapters.documents.signing.checker import PadesChecker
 from suyton.adapters.documents.signing.signer import PadesSigner
 from suyton.adapters.documents.signing.trust_store import TrustFolder
-from suyton.adapters.documents.store import FolderStore
-from suyton.domain.decision.certificates import BoundCertificate
+from suyton.adapters.documents.signing.trust_store_uploads import split_authority_file
+from suyton.domain.decision.signing_certificates import BoundCertificate
 from suyton.domain.documents import DocumentReference
 from suyton.ports.documents import SEAL, SIGNATURE, SignatureSpec
 from tests.adapters.documents.samples import RENDERER

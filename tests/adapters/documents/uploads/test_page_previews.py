@@ -7,7 +7,7 @@ from PIL import Image, ImageDraw
 from pypdf import PdfWriter
 from pypdf.annotations import Rectangle
 
-from suyton.adapters.documents.store import FolderStore
+from suyton.adapters.documents.folder_store import FolderStore
 from suyton.adapters.documents.uploads.previews import PagePreviews
 from tests.architecture.source import ROOT
 

@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 from pypdf import PdfWriter
 
-from suyton.adapters.documents.store import FolderStore
+from suyton.adapters.documents.folder_store import FolderStore
 from suyton.adapters.documents.uploads.intake import Uploads
 from suyton.adapters.sandbox import SandboxedProcess
 from suyton.domain.documents import ALLOWED_FILE_TYPES, MEDIA_TYPES, UploadRule

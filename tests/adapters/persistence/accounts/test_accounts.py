@@ -9,8 +9,8 @@ from sqlalchemy import text
 
 from suyton.adapters.persistence.accounts.directory import Account
 from suyton.adapters.persistence.database import Database
-from suyton.domain.authority import Appointment, Role
 from suyton.domain.errors import Unknown
+from suyton.domain.roles_and_permissions import Appointment, Role
 from tests.adapters.persistence.plain_sql import read_column
 from tests.adapters.persistence.samples import LONG_AGO, NOW, add_to_now
 

@@ -3,7 +3,7 @@
 from datetime import date
 
 from suyton.adapters.persistence.accounts.directory import Account
-from suyton.domain.authority import Role
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.units.organisation import UnitEnding
 from tests.adapters.persistence.samples import NOW, add_to_now, build_actor_with_roles
 from tests.factories.databases import set_up_province

@@ -6,9 +6,9 @@ from datetime import datetime
 import pytest
 
 from suyton.adapters.persistence.accounts.directory import Account
-from suyton.domain.authority import SYSTEM_ACTOR, Actor, Role
 from suyton.domain.errors import IdempotencyKeyReused, NotAuthorised, Unknown, WrongStage
 from suyton.domain.procedure import Act
+from suyton.domain.roles_and_permissions import SYSTEM_ACTOR, Actor, Role
 from tests.adapters.persistence.samples import ASSIGNMENT, CHAIRMAN, NOW, SIGNER, add_to_now, build_actor_with_roles
 
 VALID_FOR_AN_HOUR = replace(ASSIGNMENT, valid_to=add_to_now(hours=1))

@@ -5,7 +5,6 @@ from dataclasses import replace
 from suyton.adapters.persistence.cases.allowance_excesses import find_wrong_excess_rows
 from suyton.adapters.persistence.transactions import Transactions
 from suyton.adapters.rules import RulePacks
-from suyton.domain.calendar import HANOI
 from suyton.domain.decision.requests import IssueOnPaper
 from suyton.domain.invariants import Invariant
 from suyton.domain.nomination.procedure import NominationAct
@@ -14,9 +13,10 @@ from suyton.domain.nomination.state import Nomination
 from suyton.domain.rules.allowance import AllowanceScope, IfExceeded
 from suyton.domain.rules.award_rules import CommendationKind, SubjectKind
 from suyton.domain.rules.province_rules import OwnRules
-from suyton.domain.units.own_rule_requests import SetAllowance
 from suyton.domain.units.province_procedure import ProvinceStage
+from suyton.domain.units.province_rule_requests import SetAllowance
 from suyton.domain.units.province_settings import ProvinceSettings
+from suyton.domain.working_days import HANOI
 from tests.factories.blanks import blank_nomination, pack_of
 from tests.factories.registrar import FILE, PAPER, Registrar
 

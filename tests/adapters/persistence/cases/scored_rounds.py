@@ -1,7 +1,7 @@
 """Store a round with a score table, and fill in a unit's sheet."""
 
 from suyton.adapters.persistence.database import Database
-from suyton.domain.authority import Role
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.round.requests.score_sheets import ScoredStep, SubmitSelfSheet
 from suyton.domain.round.score_table import ScoreTable
 from suyton.domain.round.state import BlocRound

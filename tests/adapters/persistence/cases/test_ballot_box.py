@@ -4,10 +4,9 @@ from dataclasses import replace
 
 import pytest
 
-from suyton.adapters.ballot_encryption import count_file
+from suyton.adapters.ballot_encryption import published_count_file
 from suyton.adapters.persistence.accounts.directory import Account
 from suyton.adapters.persistence.database import Database
-from suyton.domain.authority import SYSTEM_ACTOR, Actor, Appointment, Role
 from suyton.domain.ballot.ballot import Ballot, BallotStage, Choice, Choices, Turnout, Voter, tally_ballot
 from suyton.domain.ballot.published_count import PublishedBallotPaper, PublishedCount
 from suyton.domain.errors import (
@@ -24,6 +23,7 @@ from suyton.domain.errors import (
     VoteOnOwnNomination,
     WrongStage,
 )
+from suyton.domain.roles_and_permissions import SYSTEM_ACTOR, Actor, Appointment, Role
 from suyton.domain.rules.award_rules import PaperForm, Recusal, TieRule
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.samples import NOW, RULE, add_to_now, build_actor_with_roles, build_officer
@@ -167,7 +167,9 @@ def test_the_count_is_stored_and_published_with_its_entry(ballot_database):
     assert ballot_database.ballot_box.tally(BALLOT.id) == published.tally
     assert ballot_database.ballot_box.published(BALLOT.id) == published
     counted = ballot_database.case_queries.list_chain_entries(CHAIN)[-1].entry
-    assert counted.facts["published"] == count_file.hash_count_text(count_file.serialize_published_count(published))
+    assert counted.facts["published"] == published_count_file.hash_count_text(
+        published_count_file.serialize_published_count(published)
+    )
     tags = [hashed.entry.tag for hashed in ballot_database.case_queries.list_chain_entries(CHAIN)]
     assert tags == ["process:ballot:opened", "voter:ballot:cast", "process:ballot:closed", "process:ballot:counted"]
 

@@ -5,12 +5,12 @@ from dataclasses import replace
 import pytest
 
 from suyton.adapters.persistence.history.entry_filters import HistoryFilter
-from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.ballot.ballot import Meeting
 from suyton.domain.errors import IdempotencyKeyReused, StaleRevision, Unknown
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.transitions import apply_nomination_act
 from suyton.domain.procedure import Act
+from suyton.domain.roles_and_permissions import SYSTEM_ACTOR, Role
 from suyton.domain.round.requests import ExtendScoring
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.samples import LEADER, NOW, add_to_now, apply_with_key, build_keyed_act

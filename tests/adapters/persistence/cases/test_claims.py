@@ -5,10 +5,9 @@ from dataclasses import replace
 import pytest
 
 from suyton.adapters.persistence.database import Database
-from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.decision.requests import SendBack
 from suyton.domain.errors import ActedOnSince, CaseHeld, NominationNotReady, StaleRevision, Unknown
-from suyton.domain.nomination.incidents import HoldCause, HoldConclusion
+from suyton.domain.nomination.outcomes_and_incidents import HoldCause, HoldConclusion
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.requests import (
     CloseHold,
@@ -22,6 +21,7 @@ from suyton.domain.nomination.requests import (
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.nomination.transitions import apply_nomination_act
 from suyton.domain.procedure import Act, LastAct
+from suyton.domain.roles_and_permissions import SYSTEM_ACTOR, Role
 from suyton.domain.sitting.requests import Cancel
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.samples import NOW, SIGNER, STANDING_OFFICER, apply_with_key, build_keyed_act

@@ -13,7 +13,6 @@ from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.tables.history_imports import HistoryImportRow, ImportedRecordRow
 from suyton.adapters.persistence.tables.records import FactRow, SubjectRow
 from suyton.adapters.rules.retention import load_retention_periods
-from suyton.domain.authority import Role
 from suyton.domain.bulk_acts import BulkAct, BulkActResult
 from suyton.domain.errors import ComplaintUnsettled, DossierDestroyed, KeptForGood, StillKept, Unknown
 from suyton.domain.features.history_import.model import HistoryImport, ImportStage
@@ -23,6 +22,7 @@ from suyton.domain.nomination.transitions import apply_nomination_act
 from suyton.domain.procedure import Act
 from suyton.domain.record.fact_acts import FactStanding
 from suyton.domain.record.record import Discipline, FactKind
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.rules.award_rules import SubjectKind
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.plain_sql import run_sql

@@ -5,16 +5,16 @@ from datetime import timedelta
 
 import pytest
 
-from suyton.domain.authority import SYSTEM_ACTOR
-from suyton.domain.ballot.box import OwnerState
+from suyton.domain.ballot.vote_progress import OwnerState
+from suyton.domain.case_messages import build_strike_key
 from suyton.domain.decision.drafting import strike_nomination
 from suyton.domain.errors import ActedOnSince, StaleRevision, Unsettled
 from suyton.domain.nomination.outgoing_signals import find_reply_to_refused_act
 from suyton.domain.nomination.requests import Withdraw
 from suyton.domain.nomination.signalled_acts import record_act_from_other_case
 from suyton.domain.procedure import Act
+from suyton.domain.roles_and_permissions import SYSTEM_ACTOR
 from suyton.domain.round.requests import ReportRound, TakeBackRoundAct
-from suyton.domain.signals import build_strike_key
 from suyton.domain.sitting.requests import AddItems, Postpone, TakeBackSittingAct
 from tests.adapters.persistence.plain_sql import read_column
 from tests.factories.blanks import MERIT

@@ -9,7 +9,7 @@ from itertools import product
 
 import pytest
 
-from activities.ballots import BallotActivities, BallotCount
+from activities.ballot_boxes import BallotActivities, BallotCount
 from suyton.adapters.ballot_encryption.key_folder import FolderKeys
 from suyton.adapters.persistence.database import Database
 from suyton.domain.ballot.ballot import AwardBallotRule, BallotReceipt, Choice, Choices

@@ -10,7 +10,7 @@ import pytest
 from sqlalchemy import inspect, text
 from sqlalchemy.exc import OperationalError
 
-from activities.ballots import BallotActivities, BallotCount
+from activities.ballot_boxes import BallotActivities, BallotCount
 from suyton.adapters.ballot_encryption.sealed_box import hash_encrypted_ballot_paper
 from suyton.adapters.persistence.database import Database
 from suyton.domain.ballot.ballot import Ballot, BallotReceipt, Choice, Choices, Voter

@@ -1,7 +1,7 @@
 """A signer's certificate, and the administrator who binds it."""
 
-from suyton.domain.authority import Role
-from suyton.domain.decision.certificates import BoundCertificate, Certificate
+from suyton.domain.decision.signing_certificates import BoundCertificate, Certificate
+from suyton.domain.roles_and_permissions import Role
 from tests.adapters.persistence.samples import NOW, SIGNER, add_to_now, build_actor_with_roles
 
 ADMINISTRATOR = build_actor_with_roles("quan-tri", (Role.ADMINISTRATOR, "bac-kan"))

@@ -5,8 +5,7 @@ from functools import partial
 
 import pytest
 
-from suyton.domain.authority import Role
-from suyton.domain.decision.certificates import BoundCertificate, seal_holder_id
+from suyton.domain.decision.signing_certificates import BoundCertificate, seal_holder_id
 from suyton.domain.errors import (
     CertificateTaken,
     IdempotencyKeyReused,
@@ -15,6 +14,7 @@ from suyton.domain.errors import (
     Unknown,
     WrongStage,
 )
+from suyton.domain.roles_and_permissions import Role
 from tests.adapters.persistence.decisions.bound_certificates import ADMINISTRATOR, BOUND, OWN
 from tests.adapters.persistence.samples import NOW, SIGNER, add_to_now, build_actor_with_roles
 

@@ -4,11 +4,11 @@ from dataclasses import replace
 
 from suyton.adapters.persistence.accounts.directory import Account
 from suyton.adapters.persistence.database import Database
-from suyton.domain.authority import Role
-from suyton.domain.decision.certificates import seal_holder_id
+from suyton.domain.decision.signing_certificates import seal_holder_id
+from suyton.domain.nomination.printed_recipient_line import RecipientLine
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.domain.nomination.recipient_line import RecipientLine
 from suyton.domain.procedure import Act
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.rules.award_rules import SubjectKind
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.samples import ASSIGNMENT, CHAIRMAN, NOW, SIGNER, STANDING_OFFICER, add_to_now

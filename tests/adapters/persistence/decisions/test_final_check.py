@@ -13,8 +13,6 @@ import pytest
 
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.rules import RulePacks
-from suyton.domain.authority import SYSTEM_ACTOR
-from suyton.domain.calendar import HANOI
 from suyton.domain.decision.issuing import deduct_other_title_prizes, record_numbered_paper, with_recipients
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.requests import AnnulEntry, Number
@@ -29,12 +27,14 @@ from suyton.domain.errors import (
 )
 from suyton.domain.invariants import Invariant
 from suyton.domain.nomination.appraisal import build_evidence_query, judge_nomination_eligibility
-from suyton.domain.nomination.incidents import AgencyAnswer, Consultation
+from suyton.domain.nomination.outcomes_and_incidents import AgencyAnswer, Consultation
 from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.nomination.requests import RecordUnitDecision, TakeBack
 from suyton.domain.record.record import Discipline, Honour
+from suyton.domain.roles_and_permissions import SYSTEM_ACTOR
 from suyton.domain.rules.allowance import AllowanceScope
 from suyton.domain.rules.award_rules import CommendationKind, Station
+from suyton.domain.working_days import HANOI
 from suyton.wording import Wording
 from tests.adapters.persistence.decisions.findings import (
     FIGHTER,

@@ -6,11 +6,11 @@ from datetime import timedelta
 import pytest
 
 from suyton.adapters.persistence.accounts.directory import Account
-from suyton.domain.authority import Role
-from suyton.domain.calendar import HANOI
 from suyton.domain.decision.requests import CorrectEntry, Draft, HandInSigned, IssueOnPaper, Reassign, WordMerit
 from suyton.domain.errors import DayBeforeDraft, DomainError, DrafterCannotIssue
 from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.roles_and_permissions import Role
+from suyton.domain.working_days import HANOI
 from suyton.wording import Wording
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.samples import ASSIGNMENT, CHAIRMAN, CLERK, NOW, PAPER, SIGNER, STANDING_OFFICER

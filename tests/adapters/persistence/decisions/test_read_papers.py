@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from suyton.domain.decision.stale_reads import hash_decision_content
+from suyton.domain.decision.changes_since_reading import hash_decision_content
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import ChangedSinceReading
 from suyton.domain.nomination.procedure import NominationStage

@@ -13,15 +13,15 @@ from datetime import date, timedelta
 import pytest
 
 from suyton.domain.audit import UNMET_CONDITIONS_FACT
-from suyton.domain.calendar import to_local_date
 from suyton.domain.errors import PassUnexplained
 from suyton.domain.invariants import Invariant
 from suyton.domain.nomination import appraisal
-from suyton.domain.nomination.incidents import HoldCause, HoldConclusion, RefusalGround
+from suyton.domain.nomination.outcomes_and_incidents import HoldCause, HoldConclusion, RefusalGround
 from suyton.domain.nomination.requests import CloseHold, OpenHold, Refuse, Withdraw
 from suyton.domain.record.record import Discipline, Honour, RecordedHold
 from suyton.domain.rules.award_rules import CommendationKind
 from suyton.domain.rules.policies import Unproven
+from suyton.domain.working_days import to_local_date
 from tests.adapters.persistence.decisions.findings import FIGHTER, PRAISE, list_final_check_codes, read_unmet_conditions
 from tests.adapters.persistence.wrong_data import AwardNamesByCaseId
 from tests.factories.blanks import MERIT

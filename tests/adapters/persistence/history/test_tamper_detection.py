@@ -4,7 +4,7 @@ from io import BytesIO
 
 import pytest
 
-from suyton.adapters.documents.store import FolderStore
+from suyton.adapters.documents.folder_store import FolderStore
 from suyton.adapters.persistence.cases import writer as case_writer
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.history.entry_filters import HistoryFilter

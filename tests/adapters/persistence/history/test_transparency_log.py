@@ -6,9 +6,9 @@ import pytest
 
 from suyton.adapters.persistence.database import Database
 from suyton.domain.nomination.procedure import NominationStage
+from suyton.transparency.merkle_tree import HASHES_PER_TILE, ProofFault, check_consistency_proof
 from suyton.transparency.proofs import Proof
 from suyton.transparency.signed_notes import LOG, Checkpoint, SigningKey, encode_hash_lines
-from suyton.transparency.tree import HASHES_PER_TILE, ProofFault, check_consistency_proof
 from suyton.transparency.witness_server import WitnessState
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.history.audited_data import EDITED, FIRST, SECOND

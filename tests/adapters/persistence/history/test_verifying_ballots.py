@@ -2,7 +2,7 @@
 
 import pytest
 
-from activities.ballots import BallotActivities, BallotCount
+from activities.ballot_boxes import BallotActivities, BallotCount
 from suyton.adapters.ballot_encryption.sealed_box import encrypt_ballot_paper, hash_encrypted_ballot_paper
 from suyton.adapters.persistence.database import Database
 from suyton.domain.ballot.ballot import Choice, Choices

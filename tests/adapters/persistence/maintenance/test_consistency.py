@@ -13,18 +13,18 @@ from suyton.adapters.persistence.tables.audit_log import NoticeRow, TaskRow
 from suyton.adapters.persistence.tables.ballots import RollRow
 from suyton.adapters.persistence.tables.records import FactRow, SubjectRow
 from suyton.domain.accounts.procedure import ABSENCE_TAG, APPOINTED_TAG
-from suyton.domain.authority import Appointment, Role
 from suyton.domain.ballot.ballot import Choice
-from suyton.domain.consistency import remedies
+from suyton.domain.consistency import repair_instructions
+from suyton.domain.decision.draft_review import DraftReview, ReviewStep
 from suyton.domain.decision.procedure import CLEARED, ISSUED_ON_PAPER, DecisionStage
 from suyton.domain.decision.requests import Draft
-from suyton.domain.decision.review import DraftReview, ReviewStep
 from suyton.domain.decision.state import DecisionKind
 from suyton.domain.invariants import Invariant
-from suyton.domain.nomination.incidents import Consultation
+from suyton.domain.nomination.outcomes_and_incidents import Consultation
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.state import without_personal_data
 from suyton.domain.record.fact_acts import FactStanding
+from suyton.domain.roles_and_permissions import Appointment, Role
 from suyton.domain.rules.award_rules import CommendationKind
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.state import ItemVote, Opinion
@@ -59,7 +59,7 @@ def repair_all_violations(awards):
     database = awards.database
     for _ in range(2):
         for violation in list_violations(database) * 2:
-            assert violation.repair == remedies.REPAIR_DATA, violation
+            assert violation.repair == repair_instructions.REPAIR_DATA, violation
             database.data_repairs.repair_violation(violation, datetime.now(UTC))
     assert list_violations(database) == []
     assert list(database.case_queries.find_broken_audit_links()) == []
@@ -112,7 +112,7 @@ def test_an_honour_gets_the_standing_number_and_day_of_its_case(awards, standing
     awards.grant()
     right = read_stored_honour(awards)
     set_honour(awards, standing, **content)
-    assert summarise_violations(awards) == [(Invariant.ONE_SOURCE, CASE, remedies.REPAIR_DATA)]
+    assert summarise_violations(awards) == [(Invariant.ONE_SOURCE, CASE, repair_instructions.REPAIR_DATA)]
     repair_all_violations(awards)
     assert read_stored_honour(awards) == right
     tags = [link.entry.tag for link in awards.database.case_queries.list_chain_entries(RECORD)]
@@ -145,7 +145,7 @@ def test_a_record_gets_the_name_of_its_last_correction(awards, wrong):
     awards.grant("n2", number=6)
     awards.correct(awards.grant(), NAME)
     execute_statement(awards, update(SubjectRow).values(name=wrong))
-    assert summarise_violations(awards) == [(Invariant.ONE_SOURCE, RECORD, remedies.REPAIR_DATA)]
+    assert summarise_violations(awards) == [(Invariant.ONE_SOURCE, RECORD, repair_instructions.REPAIR_DATA)]
     repair_all_violations(awards)
     assert record_name(awards) == NAME
 
@@ -169,7 +169,7 @@ def test_a_record_gets_the_name_under_which_its_case_was_proposed_again(awards):
 
 def test_a_case_with_another_name_than_its_decisions_give_is_listed(awards):
     awards.correct(awards.grant(), NAME, is_heard=False)
-    assert (Invariant.ONE_SOURCE, CASE, remedies.REVIEW) in summarise_violations(awards)
+    assert (Invariant.ONE_SOURCE, CASE, repair_instructions.REVIEW) in summarise_violations(awards)
 
 
 def test_a_case_gets_the_numbers_of_its_grant_and_cancellation(awards):
@@ -177,7 +177,7 @@ def test_a_case_gets_the_numbers_of_its_grant_and_cancellation(awards):
     right = awards.case("n1")
     recovery = replace(right.recovery, cancelled_by="195/QĐ-UBND", decision_id="")
     awards.rewrite(CASE, recovery=recovery, decision_number="193/QĐ-UBND")
-    assert set(summarise_violations(awards)) == {(Invariant.ONE_SOURCE, CASE, remedies.REPAIR_DATA)}
+    assert set(summarise_violations(awards)) == {(Invariant.ONE_SOURCE, CASE, repair_instructions.REPAIR_DATA)}
     repair_all_violations(awards)
     case = awards.case("n1")
     assert (case.decision_number, case.recovery.cancelled_by) == ("07/QĐ-UBND", "09/QĐ-UBND")
@@ -189,15 +189,15 @@ def test_a_case_that_missed_a_signal_names_the_decision_to_send_it_again(awards)
         return {(violation.repair, violation.sender) for violation in list_violations(awards.database)}
 
     cancellation = awards.cancel(awards.grant(), is_heard=False)
-    assert senders() == {(remedies.RESEND, cancellation.chain)}
+    assert senders() == {(repair_instructions.RESEND, cancellation.chain)}
     unheard = awards.grant("n2", number=10, is_heard=False)
-    assert senders() == {(remedies.RESEND, decision.chain) for decision in (cancellation, unheard)}
+    assert senders() == {(repair_instructions.RESEND, decision.chain) for decision in (cancellation, unheard)}
 
 
 def test_an_award_whose_entry_was_annulled_is_listed(awards):
     grant = awards.grant()
     awards.rewrite(grant.chain, stage=DecisionStage.IN_SIGNING, is_on_paper=False)
-    assert (Invariant.ONE_SOURCE, CASE, remedies.RESEND) in summarise_violations(awards)
+    assert (Invariant.ONE_SOURCE, CASE, repair_instructions.RESEND) in summarise_violations(awards)
 
 
 def test_a_signal_that_is_still_on_its_way_is_no_violation(awards):
@@ -219,7 +219,7 @@ def test_a_signal_that_is_still_on_its_way_is_no_violation(awards):
 def test_a_decision_dated_before_its_draft_or_after_its_entry_is_listed(awards, days):
     grant = awards.grant()
     awards.rewrite(grant.chain, dated_on=TODAY + timedelta(days))
-    assert (Invariant.DATES_IN_ORDER, grant.chain, remedies.CORRECT_ENTRY) in summarise_violations(awards)
+    assert (Invariant.DATES_IN_ORDER, grant.chain, repair_instructions.CORRECT_ENTRY) in summarise_violations(awards)
 
 
 @pytest.mark.parametrize(("print_version", "days", "is_listed"), [(0, -2, False), (0, -3, True), (1, -2, True)])
@@ -228,7 +228,7 @@ def test_only_an_unprinted_sheet_is_older_than_its_draft_and_not_than_its_grant(
     correction = awards.correct(grant, NAME)
     awards.rewrite(grant.chain, dated_on=TODAY - timedelta(2))
     awards.rewrite(correction.chain, dated_on=TODAY + timedelta(days), print_version=print_version)
-    violation = Invariant.DATES_IN_ORDER, correction.chain, remedies.CORRECT_ENTRY
+    violation = Invariant.DATES_IN_ORDER, correction.chain, repair_instructions.CORRECT_ENTRY
     assert (violation in summarise_violations(awards)) == is_listed
 
 
@@ -236,13 +236,15 @@ def test_a_correction_dated_before_its_grant_is_listed(awards):
     grant = awards.grant()
     correction = awards.correct(grant, NAME)
     awards.rewrite(grant.chain, {"at": samples.add_to_now(days=1)}, dated_on=TODAY + timedelta(1))
-    assert (Invariant.DATES_IN_ORDER, correction.chain, remedies.CORRECT_ENTRY) in summarise_violations(awards)
+    assert (Invariant.DATES_IN_ORDER, correction.chain, repair_instructions.CORRECT_ENTRY) in summarise_violations(
+        awards
+    )
 
 
 def test_a_units_decision_from_before_the_year_of_the_award_is_listed(awards):
     decided_at = datetime(2014, 5, 5, tzinfo=UTC)
     awards.announce(awards.propose(stage=NominationStage.AWARDED, decided_at=decided_at))
-    assert summarise_violations(awards) == [(Invariant.DATES_IN_ORDER, CASE, remedies.REENTER_DECISION)]
+    assert summarise_violations(awards) == [(Invariant.DATES_IN_ORDER, CASE, repair_instructions.REENTER_DECISION)]
 
 
 def pay_old_wage(awards, grant):
@@ -254,7 +256,9 @@ def pay_old_wage(awards, grant):
 def test_prizes_are_recalculated_for_the_day_of_their_decision(awards):
     grant = awards.grant()
     pay_old_wage(awards, grant)
-    assert summarise_violations(awards) == [(Invariant.MONEY_FOLLOWS_DATE, grant.chain, remedies.REPAIR_DATA)]
+    assert summarise_violations(awards) == [
+        (Invariant.MONEY_FOLLOWS_DATE, grant.chain, repair_instructions.REPAIR_DATA)
+    ]
     repair_all_violations(awards)
     repaired = awards.database.case_queries.get_decision(grant.id)
     assert (repaired.wage_vnd, repaired.recipients) == (1_800_000, grant.recipients)
@@ -265,7 +269,7 @@ def test_a_wrong_prize_that_a_cancellation_states_is_left_to_people(awards):
     grant = awards.grant()
     awards.cancel(grant)
     pay_old_wage(awards, grant)
-    assert summarise_violations(awards) == [(Invariant.MONEY_FOLLOWS_DATE, grant.chain, remedies.REVIEW)]
+    assert summarise_violations(awards) == [(Invariant.MONEY_FOLLOWS_DATE, grant.chain, repair_instructions.REVIEW)]
 
 
 def test_a_wage_entered_after_the_signature_changes_nothing(awards):
@@ -286,7 +290,7 @@ def test_only_what_another_title_paid_is_deducted(awards):
     deducted = replace(recipient, prize_vnd=0, paid_before_vnd=recipient.prize_vnd)
     changed = {"is_title": True, "numbers_before": (grant.number,)}
     awards.rewrite(grant.chain, recipients=(deducted,), total_vnd=0, **changed)
-    assert summarise_violations(awards) == [(Invariant.MONEY_FOLLOWS_DATE, grant.chain, remedies.REVIEW)]
+    assert summarise_violations(awards) == [(Invariant.MONEY_FOLLOWS_DATE, grant.chain, repair_instructions.REVIEW)]
     awards.rewrite(awards.grant("n2", number=8).chain, is_title=True)
     assert summarise_violations(awards) == []
 
@@ -300,22 +304,22 @@ def test_a_number_given_twice_is_listed_across_pages(awards, monkeypatch):
     assert [
         violation[1:] for violation in summarise_violations(awards) if violation[0] is Invariant.UNIQUE_NUMBERS
     ] == [
-        (second.chain, remedies.CORRECT_ENTRY),
-        (second.chain, remedies.REVIEW),
+        (second.chain, repair_instructions.CORRECT_ENTRY),
+        (second.chain, repair_instructions.REVIEW),
     ]
 
 
 def test_a_paper_entry_that_differs_from_its_print_is_listed(awards):
     grant = awards.grant()
     awards.rewrite(grant.chain, recipients=(replace(grant.recipients[0], merit="Khác"),))
-    assert summarise_violations(awards) == [(Invariant.PAPER_MATCHES_PRINT, grant.chain, remedies.REVIEW)]
+    assert summarise_violations(awards) == [(Invariant.PAPER_MATCHES_PRINT, grant.chain, repair_instructions.REVIEW)]
 
 
 def test_a_draft_that_changed_after_the_day_of_its_signature_is_listed(awards):
     grant = awards.grant()
     worded = {"tag": "standing:merit:worded", "at": samples.add_to_now(days=1)}
     awards.rewrite(grant.chain, worded, print_version=0)
-    assert summarise_violations(awards) == [(Invariant.PAPER_MATCHES_PRINT, grant.chain, remedies.REVIEW)]
+    assert summarise_violations(awards) == [(Invariant.PAPER_MATCHES_PRINT, grant.chain, repair_instructions.REVIEW)]
 
 
 # --- two accounts --------------------------------------------------------------------------------
@@ -324,14 +328,14 @@ def test_a_draft_that_changed_after_the_day_of_its_signature_is_listed(awards):
 def test_a_decision_drafted_and_issued_on_paper_by_one_account_is_listed(awards):
     grant = awards.grant()
     awards.rewrite(grant.chain, {"tag": ISSUED_ON_PAPER, "by": STANDING_OFFICER})
-    assert summarise_violations(awards) == [(Invariant.TWO_ACCOUNTS, grant.chain, remedies.REVIEW)]
+    assert summarise_violations(awards) == [(Invariant.TWO_ACCOUNTS, grant.chain, repair_instructions.REVIEW)]
 
 
 def test_a_decision_that_was_cleared_only_after_its_signature_is_listed(awards):
     grant = awards.grant()
     cleared = {"tag": CLEARED, "by": samples.build_actor_with_roles("soat-xet")}
     awards.rewrite(grant.chain, cleared, review=DraftReview((ReviewStep("van-phong", "Văn phòng"),)))
-    assert summarise_violations(awards) == [(Invariant.CLEARED_BEFORE_SIGNING, grant.chain, remedies.REVIEW)]
+    assert summarise_violations(awards) == [(Invariant.CLEARED_BEFORE_SIGNING, grant.chain, repair_instructions.REVIEW)]
 
 
 def test_a_role_given_to_oneself_is_listed(awards):
@@ -345,7 +349,7 @@ def test_a_role_given_to_oneself_is_listed(awards):
     awards.write("account:quan-tri", tag=APPOINTED_TAG, by=admin)
     awards.write("assignment:a1", tag="office:assignment:entered", by=samples.SIGNER)
     assert summarise_violations(awards) == [
-        (Invariant.TWO_ACCOUNTS, chain, remedies.REVIEW_ROLE)
+        (Invariant.TWO_ACCOUNTS, chain, repair_instructions.REVIEW_ROLE)
         for chain in ("account:van-thu", "account:quan-tri", "assignment:a1")
     ]
 
@@ -367,7 +371,7 @@ def test_a_count_above_the_electorate_is_listed(awards, yes, is_listed):
     awards.rewrite(sitting.chain, tally=tally)
     round_ = samples.alter_step(samples.build_open_round_step(), scores=samples.new_round(units=5).scores, tally=tally)
     awards.database.cases.record_round(round_)
-    listed = [(Invariant.ONE_VOICE, chain, remedies.REVIEW) for chain in (round_.state.chain, sitting.chain)]
+    listed = [(Invariant.ONE_VOICE, chain, repair_instructions.REVIEW) for chain in (round_.state.chain, sitting.chain)]
     assert summarise_violations(awards) == (listed if is_listed else [])
 
 
@@ -383,7 +387,7 @@ def test_a_member_who_voted_by_paper_and_in_writing_is_listed(awards):
     execute_statement(awards, update(RollRow).filter_by(voter_id="u1").values(has_voted=True))
     assert summarise_violations(awards) == []
     execute_statement(awards, update(RollRow).filter_by(voter_id="u0").values(has_voted=True))
-    assert summarise_violations(awards) == [(Invariant.ONE_VOICE, sitting.chain, remedies.REVIEW)]
+    assert summarise_violations(awards) == [(Invariant.ONE_VOICE, sitting.chain, repair_instructions.REVIEW)]
 
 
 # --- dead ends and notices -----------------------------------------------------------------------
@@ -396,8 +400,12 @@ def test_a_case_that_waits_for_a_sitting_which_dropped_it_is_listed(awards):
     assert summarise_violations(awards) == []
     awards.rewrite(sitting.chain, agenda=())
     assert summarise_violations(awards) == [
-        (Invariant.NO_DEAD_END, sitting.chain, remedies.REPAIR_DATA),  # an empty sitting lacks its task to cancel it
-        (Invariant.NO_DEAD_END, CASE, remedies.RESEND),
+        (
+            Invariant.NO_DEAD_END,
+            sitting.chain,
+            repair_instructions.REPAIR_DATA,
+        ),  # an empty sitting lacks its task to cancel it
+        (Invariant.NO_DEAD_END, CASE, repair_instructions.RESEND),
     ]
 
 
@@ -413,21 +421,21 @@ def test_lost_tasks_are_written_again(awards):
 
 def test_a_case_that_has_lost_its_deadline_gets_a_new_period(awards):
     awards.propose(due_at=None)
-    assert summarise_violations(awards) == [(Invariant.DEADLINE_FOLLOWS_STAGE, CASE, remedies.REPAIR_DATA)]
+    assert summarise_violations(awards) == [(Invariant.DEADLINE_FOLLOWS_STAGE, CASE, repair_instructions.REPAIR_DATA)]
     repair_all_violations(awards)
     assert awards.case("n1").due_at > datetime.now(UTC)
 
 
 def test_a_task_that_cannot_be_done_is_listed(awards):
     awards.propose(destroyed_at=NOW)
-    assert summarise_violations(awards) == [(Invariant.NO_DEAD_END, CASE, remedies.REVIEW)]
+    assert summarise_violations(awards) == [(Invariant.NO_DEAD_END, CASE, repair_instructions.REVIEW)]
 
 
 def test_a_role_with_tasks_and_no_holder_is_listed(awards):
     database = awards.database
     awards.propose()
     (vacant,) = database.consistency.find_violations()
-    assert (vacant.subject, vacant.repair) == ("role:standing_officer/so-noi-vu", remedies.APPOINT)
+    assert (vacant.subject, vacant.repair) == ("role:standing_officer/so-noi-vu", repair_instructions.APPOINT)
     database.accounts.save_account(Account("hoa", "hoa", "Hoa"), None)
     database.accounts.add_appointment("hoa", Appointment(Role.STANDING_OFFICER, "so-noi-vu", NOW))
     assert list(database.consistency.find_violations()) == []
@@ -460,7 +468,7 @@ def test_an_agency_that_is_consulted_by_letter_needs_no_account(awards):
 def test_an_outcome_without_its_notice_is_announced(awards, wrong):
     awards.grant()
     execute_statement(awards, wrong)
-    assert summarise_violations(awards) == [(Invariant.OUTCOME_ANNOUNCED, CASE, remedies.REPAIR_DATA)]
+    assert summarise_violations(awards) == [(Invariant.OUTCOME_ANNOUNCED, CASE, repair_instructions.REPAIR_DATA)]
     repair_all_violations(awards)
 
 
@@ -470,7 +478,9 @@ def test_a_cancelled_sitting_is_announced_unless_its_time_has_passed(awards):
     execute_statement(awards, delete(TaskRow).filter_by(subject=sitting.chain))
     assert summarise_violations(awards) == []
     awards.rewrite(sitting.chain, meets_at=datetime.now(UTC) + timedelta(days=1))
-    assert summarise_violations(awards) == [(Invariant.OUTCOME_ANNOUNCED, sitting.chain, remedies.REPAIR_DATA)]
+    assert summarise_violations(awards) == [
+        (Invariant.OUTCOME_ANNOUNCED, sitting.chain, repair_instructions.REPAIR_DATA)
+    ]
     repair_all_violations(awards)
 
 
@@ -515,7 +525,7 @@ def test_the_number_of_queries_does_not_grow_with_the_cases_of_a_page(awards):
 def test_a_decision_that_its_drafter_signed_is_listed(awards):
     grant = awards.grant()
     awards.rewrite(grant.chain, signer_id=STANDING_OFFICER.account_id)
-    assert (Invariant.TWO_ACCOUNTS, grant.chain, remedies.REVIEW) in summarise_violations(awards)
+    assert (Invariant.TWO_ACCOUNTS, grant.chain, repair_instructions.REVIEW) in summarise_violations(awards)
 
 
 def test_an_administrator_who_is_a_substitute_is_listed(awards):
@@ -526,18 +536,20 @@ def test_an_administrator_who_is_a_substitute_is_listed(awards):
     )
     assert summarise_violations(awards) == []
     accounts.add_appointment("second", Appointment(Role.ADMINISTRATOR, "bac-kan", NOW))
-    assert summarise_violations(awards) == [(Invariant.TWO_ACCOUNTS, "account:van-thu", remedies.REVIEW_ROLE)]
+    assert summarise_violations(awards) == [
+        (Invariant.TWO_ACCOUNTS, "account:van-thu", repair_instructions.REVIEW_ROLE)
+    ]
 
 
 def test_an_award_for_a_deed_after_its_decision_is_listed(awards):
     awards.grant()
     awards.rewrite(CASE, achieved_from=TODAY + timedelta(days=4))
-    assert summarise_violations(awards) == [(Invariant.DATES_IN_ORDER, CASE, remedies.REVIEW)]
+    assert summarise_violations(awards) == [(Invariant.DATES_IN_ORDER, CASE, repair_instructions.REVIEW)]
 
 
 def test_a_deed_that_counts_in_another_year_is_listed(awards):
     awards.propose(kind=CommendationKind.SUDDEN, year=2022, achieved_from=TODAY, achieved_to=TODAY)
-    assert summarise_violations(awards) == [(Invariant.DATES_IN_ORDER, CASE, remedies.PROPOSE_AGAIN)]
+    assert summarise_violations(awards) == [(Invariant.DATES_IN_ORDER, CASE, repair_instructions.PROPOSE_AGAIN)]
 
 
 def test_a_draft_that_a_cancellation_has_overtaken_gets_the_task_to_send_it_back(awards):
@@ -547,6 +559,6 @@ def test_a_draft_that_a_cancellation_has_overtaken_gets_the_task_to_send_it_back
     awards.cancel(grant)
     assert summarise_violations(awards) == []
     execute_statement(awards, update(TaskRow).filter_by(subject=late.chain).values(act="sign"))
-    assert summarise_violations(awards) == [(Invariant.NO_DEAD_END, late.chain, remedies.REPAIR_DATA)]
+    assert summarise_violations(awards) == [(Invariant.NO_DEAD_END, late.chain, repair_instructions.REPAIR_DATA)]
     repair_all_violations(awards)
     assert [task.act for task in awards.database.case_queries.list_case_tasks(late.chain)] == ["send_back"]

@@ -28,9 +28,9 @@ from suyton.adapters.persistence.tables.base import get_type_adapter
 from suyton.adapters.persistence.tables.cases import NominationRow
 from suyton.adapters.persistence.tables.messages import MessageRow
 from suyton.domain.audit_exceptions import DECLARED_DEPARTURES, EXCEPTION_RULES
-from suyton.domain.calendar import HANOI
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.record.identity import build_name_key
+from suyton.domain.working_days import HANOI
 from suyton.process import CannotStart
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.plain_sql import read_column, run_sql

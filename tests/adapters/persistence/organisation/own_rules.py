@@ -6,8 +6,8 @@ from suyton.adapters.persistence.accounts.directory import Account
 from suyton.adapters.persistence.database import Database
 from suyton.domain.rules.province_rules import OwnRules
 from suyton.domain.units.organisation import Council, Province
-from suyton.domain.units.own_rule_requests import OnOwnRules, SetDay, SetRule
 from suyton.domain.units.province_procedure import ProvinceStage
+from suyton.domain.units.province_rule_requests import OnOwnRules, SetDay, SetRule
 from suyton.domain.units.province_settings import ProvinceSettings
 from tests.adapters.persistence.decisions.bound_certificates import ADMINISTRATOR
 from tests.adapters.persistence.samples import NOW

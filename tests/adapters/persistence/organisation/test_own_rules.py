@@ -12,7 +12,7 @@ from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.rules.award_rules import Ratio
 from suyton.domain.rules.rulebook import Rulebook
-from suyton.domain.units.own_rule_requests import TakeBackRule
+from suyton.domain.units.province_rule_requests import TakeBackRule
 from tests.adapters.persistence.decisions.bound_certificates import ADMINISTRATOR
 from tests.adapters.persistence.organisation.own_rules import EXTRA_HOLIDAY, PROVINCE, QUORUM, set_by
 from tests.adapters.persistence.samples import store_nomination

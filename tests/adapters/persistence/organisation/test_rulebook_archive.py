@@ -9,7 +9,7 @@ import pytest
 
 import suyton.adapters.rules
 from suyton.__main__ import run
-from suyton.adapters.documents.store import FolderStore
+from suyton.adapters.documents.folder_store import FolderStore
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.rules import RulePacks
 from suyton.adapters.rules.archived_rulebooks import ArchivedRulebooks, archive_rulebooks

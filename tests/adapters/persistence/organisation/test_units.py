@@ -8,7 +8,6 @@ import pytest
 
 from suyton.adapters.persistence.accounts.directory import Account
 from suyton.adapters.persistence.database import Database
-from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.state import Decision
 from suyton.domain.errors import (
@@ -21,6 +20,7 @@ from suyton.domain.errors import (
     WrongStage,
 )
 from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.roles_and_permissions import Actor, Appointment, Role
 from suyton.domain.units.organisation import Bloc, BlocYear, Province, Unit, UnitEnding, UnitName
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.racing import run_concurrently

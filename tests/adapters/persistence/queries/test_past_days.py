@@ -15,7 +15,6 @@ from suyton.adapters.persistence.queries.nomination_filters import NominationFil
 from suyton.adapters.persistence.queries.nomination_queries import CaseOrder, Facet
 from suyton.adapters.persistence.queries.visibility import Visibility
 from suyton.domain.ballot.ballot import Choice
-from suyton.domain.calendar import HANOI
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.errors import Unknown
 from suyton.domain.movement.requests import LaunchMovement, ReviewMovement
@@ -24,6 +23,7 @@ from suyton.domain.nomination.procedure import NominationStage as Stage
 from suyton.domain.nomination.state import Clock, Nomination
 from suyton.domain.procedure import Act
 from suyton.domain.sitting.requests import Cancel
+from suyton.domain.working_days import HANOI
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.plain_sql import run_sql
 from tests.adapters.persistence.samples import (

@@ -7,9 +7,9 @@ import pytest
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.queries.nomination_queries import CaseOrder
 from suyton.adapters.persistence.queries.task_queue import TodoCategory
-from suyton.domain.authority import Role
-from suyton.domain.nomination.incidents import Consultation
+from suyton.domain.nomination.outcomes_and_incidents import Consultation
 from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.roles_and_permissions import Role
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.samples import FLAG, NOW, STANDING_OFFICER, add_to_now, build_actor_with_roles
 

@@ -8,10 +8,10 @@ from api.schemas.examples import MOVEMENT
 from suyton.adapters.persistence.cases.home_unit_notices import build_home_unit_notices
 from suyton.adapters.persistence.cases.movements import build_movement_invitations
 from suyton.adapters.persistence.cases.stored_tasks import insert_tasks, replace_tasks
-from suyton.domain.authority import Appointment, Role
 from suyton.domain.nomination.notices import NominationNotices
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.procedure import Step
+from suyton.domain.roles_and_permissions import Appointment, Role
 from suyton.domain.task import Task
 from suyton.ports import Notice
 from tests.adapters.persistence import samples

@@ -10,7 +10,6 @@ import pytest
 from suyton.adapters.features.reports.store import HONOURED_STAGES
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.queries.nomination_filters import NominationFilter
-from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.errors import (
     AchievementRewarded,
     ActedOnSince,
@@ -20,8 +19,8 @@ from suyton.domain.errors import (
     SubjectElsewhere,
     Unknown,
 )
-from suyton.domain.nomination.incidents import CancellationGround
-from suyton.domain.nomination.list_acts import ListAct
+from suyton.domain.nomination.acts_from_other_cases import ListAct
+from suyton.domain.nomination.outcomes_and_incidents import CancellationGround
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.requests import (
     AnswerComplaint,
@@ -37,6 +36,7 @@ from suyton.domain.nomination.signalled_acts import record_act_from_other_case
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.nomination.transitions import apply_nomination_act
 from suyton.domain.procedure import Act, Step
+from suyton.domain.roles_and_permissions import SYSTEM_ACTOR
 from suyton.domain.rules.award_rules import Station, SubjectKind
 from suyton.domain.units.organisation import Unit
 from tests.adapters.persistence import samples

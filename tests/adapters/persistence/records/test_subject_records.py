@@ -3,10 +3,10 @@
 import pytest
 
 from suyton.adapters.persistence.database import Database
-from suyton.domain.authority import Role
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import FactInvalid, IdempotencyKeyReused, NotAuthorised, Unknown, WrongStage
 from suyton.domain.record.record import Rating, RatingLevel
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.units.organisation import Province, Unit
 from tests.adapters.persistence.records.samples import EXCELLENT
 from tests.adapters.persistence.samples import NOW, STANDING_OFFICER, add_to_now, build_actor_with_roles, build_officer

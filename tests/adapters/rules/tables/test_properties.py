@@ -10,10 +10,9 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from suyton.adapters.rules import RulePacks
-from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.ballot.ballot import LineResult, Tally
 from suyton.domain.errors import CaseHeld, DomainError
-from suyton.domain.nomination.incidents import Hold, HoldCause
+from suyton.domain.nomination.outcomes_and_incidents import Hold, HoldCause
 from suyton.domain.nomination.procedure import (
     CLOSED_STAGES,
     ENTRY_STAGE_BY_STATION,
@@ -26,6 +25,7 @@ from suyton.domain.nomination.transitions import ACTS_BLOCKED_BY_HOLD, apply_nom
 from suyton.domain.procedure import Act
 from suyton.domain.record.eligibility import judge_eligibility
 from suyton.domain.record.record import Answer, Honour, Rating, RatingLevel, RecordedHold
+from suyton.domain.roles_and_permissions import SYSTEM_ACTOR, Role
 from suyton.domain.rules.award_rules import LAST_STATION_BY_AUTHORITY, Measure, Ratio, Station, SubjectKind
 from suyton.domain.rules.rulebook import AwardRule, BallotRule
 from tests.adapters.rules.tables.table import YEAR, awards, build_row_claim, get_rulebook, record_of, rows

@@ -10,7 +10,7 @@ BK: certificate of merit; Giấy khen, GK: letter of praise; Sở Y tế: Depart
 
 import pytest
 
-from suyton.domain.text.phrases import trim
+from suyton.domain.text.phrase_matching import trim
 from tests.api.features.history_import.history_lists import (
     list_awards,
     list_changes,

@@ -15,7 +15,7 @@ from random import Random
 
 import pytest
 
-from suyton.domain.names import fold_for_search
+from suyton.domain.name_matching import fold_for_search
 from tests.adapters.spreadsheets.file_builders import build_workbook
 from tests.api.features.history_import.history_lists import UNITS, list_changes, list_open_questions, preview_import
 

@@ -15,7 +15,7 @@ from urllib.parse import parse_qs, parse_qsl, unquote_plus, urlsplit
 import httpx
 import pytest
 
-from api.features.single_sign_on import flow as openid
+from api.features.single_sign_on import openid_flow as openid
 from suyton.adapters.persistence.database import Database
 from suyton.process import find_free_port
 from tests.factories.databases import set_up_province

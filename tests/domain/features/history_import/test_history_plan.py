@@ -5,7 +5,7 @@ from datetime import date
 
 import pytest
 
-from suyton.adapters.persistence.records.record_candidates import RecordCandidates
+from suyton.adapters.persistence.records.identity_match_loading import RecordCandidates
 from suyton.domain.audit import hash_user_input
 from suyton.domain.errors import FactInvalid
 from suyton.domain.features.history_import.plan import (

@@ -5,9 +5,9 @@ from unittest.mock import create_autospec
 
 import pytest
 
-from api.features.list_import.import_steps import ImportStep
+from api.features.list_import.import_plan import ImportStep
 from api.services.acts.accounts import AccountActs
-from api.services.acts.dispatcher import Acts
+from api.services.acts.service_container import Acts
 from api.services.acts.units import UnitActs
 
 pytestmark = pytest.mark.slow

@@ -9,9 +9,9 @@ import pytest
 
 from suyton.adapters.persistence.tables.records import SubjectRow
 from suyton.adapters.persistence.transactions import Transactions
-from suyton.domain.calendar import HANOI
 from suyton.domain.record.record import Fact, Honour, Rating, RatingLevel
 from suyton.domain.rules.award_rules import SubjectKind
+from suyton.domain.working_days import HANOI
 from tests.api.admin.mergers import MERGER
 from tests.api.callers import MERIT, sign_in_client
 from tests.environments.province import get_this_year

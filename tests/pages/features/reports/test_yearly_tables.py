@@ -12,10 +12,10 @@ from openpyxl import load_workbook
 
 from suyton.adapters.persistence.queries.nomination_filters import NominationFilter
 from suyton.adapters.rules.yearly_tables import load_yearly_report_layouts
-from suyton.domain.calendar import HANOI
-from suyton.domain.ministry_tables import HonourCategory, Length, classify_movement_length
+from suyton.domain.ministry_report_tables import HonourCategory, Length, classify_movement_length
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.rules.award_rules import CommendationKind, Occupation, SubjectKind
+from suyton.domain.working_days import HANOI
 from suyton.papers.yearly_table import build_yearly_table_paper
 from tests.adapters.persistence.samples import store_nomination
 from tests.environments.province import load_rule_packs

@@ -8,8 +8,8 @@ from email.message import EmailMessage
 from aiosmtpd.smtp import SMTP, Envelope, Session
 
 from suyton.adapters.persistence.database import Database
-from suyton.domain.authority import Role
 from suyton.domain.email_preferences import EmailPreferences
+from suyton.domain.roles_and_permissions import Role
 from suyton.ports import Notice
 
 PUBLIC = "https://thidua.example.vn"

@@ -16,12 +16,12 @@ from suyton.adapters.features.email.smtp import SmtpServer
 from suyton.adapters.persistence.cases.stored_tasks import replace_tasks
 from suyton.adapters.persistence.database import Database
 from suyton.domain.accounts.requests import DismissPerson
-from suyton.domain.authority import Role
-from suyton.domain.calendar import HANOI
 from suyton.domain.email_preferences import EmailFrequency, EmailPreferences
 from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.task import Task
-from suyton.domain.units.own_rule_requests import SetAward
+from suyton.domain.units.province_rule_requests import SetAward
+from suyton.domain.working_days import HANOI
 from suyton.ports import MailUnavailable
 from suyton.process import find_free_port
 from tests.adapters.persistence import samples

@@ -4,7 +4,7 @@ from datetime import UTC, datetime
 from io import BytesIO
 
 from suyton.adapters.features.history_import.store import encode_batches
-from suyton.demo.earlier_years import invent_history
+from suyton.demo.invented_award_history import invent_history
 from suyton.domain.procedure import Act
 from tests.environments.province import actor, province_file
 

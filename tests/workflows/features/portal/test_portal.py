@@ -14,7 +14,7 @@ from tests.support.papers.plain_papers import build_plain_paperwork
 from tests.support.servers.small_portal import PlainPortal
 from tests.support.waiting import wait_until
 from worker import build_worker
-from workflows.features.portal import PortalWorkflow
+from workflows.features.portal_reporting import PortalWorkflow
 
 pytestmark = pytest.mark.slow
 

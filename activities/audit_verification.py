@@ -1,0 +1,28 @@
+"""The activity that verifies the whole audit log, chain by chain."""
+
+from temporalio import activity
+
+from activities import compatibility
+from activities.heartbeat_threads import Thread
+from suyton.domain.audit import Verification
+from suyton.ports import DocumentStore, Verifications
+
+
+class VerificationActivities:
+    """Runs the nightly check for tampering with the audit log and the documents."""
+
+    def __init__(self, verifications: Verifications, documents: DocumentStore) -> None:
+        self._verifications = verifications
+        self._documents = documents
+        self._thread = Thread("verification")
+
+    @activity.defn(name=compatibility.RELEASED_NAMES["verify_audit_log"])
+    async def verify_audit_log(self, key: str, before: str = "") -> Verification:
+        """Verify the whole audit log and return the result. A retry with the same `key` reuses a finished result.
+
+        `before` is the log's last hash at the previous verification, or empty.
+        """
+        return await self._thread.run(self._verifications.verify, key, self._documents, before)
+
+    # The released name.
+    verify_book = verify_audit_log

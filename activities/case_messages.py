@@ -1,0 +1,31 @@
+"""Activities with which a workflow lists its stored messages or refuses one. Recording an act consumes its message."""
+
+from dataclasses import dataclass
+from datetime import datetime
+
+from activities.error_conversion import activity_with_final_refusals
+from suyton.domain.case_messages import Message
+from suyton.ports import Messages
+
+
+@dataclass(frozen=True)
+class RefusedMessage:
+    message: Message
+    code: str
+    """The error code of the refusal."""
+    reply: Message | None
+    at: datetime
+
+
+class MessageActivities:
+    def __init__(self, messages: Messages) -> None:
+        self._messages = messages
+
+    @activity_with_final_refusals
+    def list_messages(self, chain: str) -> tuple[Message, ...]:
+        """List a case's oldest unprocessed messages in order, and drop those whose act is already recorded."""
+        return tuple(self._messages.list_inbox(chain))
+
+    @activity_with_final_refusals
+    def refuse_message(self, refused: RefusedMessage) -> None:
+        self._messages.refuse(refused.message, refused.code, refused.reply, refused.at)

@@ -1,0 +1,315 @@
+"""Pages on which the administrator manages the accounts and appointments of the staff."""
+
+from collections import Counter, defaultdict
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass, replace
+from datetime import datetime, timedelta
+from functools import partial
+from typing import TypeVar
+
+from fastapi import APIRouter
+from starlette.concurrency import run_in_threadpool
+from starlette.responses import Response
+
+from api.pages.base.act_forms import FormOptions, FormOptionsByRequest, build_act_form, build_fillable_act_forms
+from api.pages.base.act_parsing import parse_act_request
+from api.pages.base.act_submission import submit_act_form
+from api.pages.base.context import PageContext
+from api.pages.base.dependencies import SignedIn
+from api.pages.base.form_handling import form_route, handle_submitted_form
+from api.pages.base.form_parsing import (
+    Form,
+    Review,
+)
+from api.pages.base.formatting import Options
+from api.pages.base.receipt_cookie import AnyReceipt
+from api.pages.base.review_step import is_repeated_confirmation, require_review_confirmed
+from api.schemas.fields import MAX_SEARCH_LENGTH
+from api.schemas.sessions import LinkShown
+from api.services.queries.audit_search_parsing import matches_search_query
+from api.services.visibility import check_may_view_person, check_visible
+from api.web.route_classes import SnapshotRoute
+from api.web.templating import build_case_url
+from suyton.adapters.persistence.accounts.credentials import Link
+from suyton.domain.accounts.procedure import PROCEDURE, PersonAct, PersonStage
+from suyton.domain.accounts.requests import (
+    REQUESTS,
+    AdmitPerson,
+    Appoint,
+    DismissPerson,
+    EnterAbsence,
+    Relieve,
+)
+from suyton.domain.accounts.state import Office, Person, parse_role_and_scope
+from suyton.domain.request import get_request_name
+from suyton.domain.roles_and_permissions import SINGLE_HOLDER_ROLES, Actor, Appointment, Role
+from suyton.domain.text.sort_keys import vietnamese_sort_key
+from suyton.domain.working_days import start_of_day
+
+router = APIRouter(prefix="/people", route_class=SnapshotRoute)
+
+ENDING_SOON = timedelta(days=30)
+"""An appointment that ends within this time is flagged in the list."""
+
+
+AppointmentRequestT = TypeVar("AppointmentRequestT", AdmitPerson, Appoint)
+
+
+@dataclass(frozen=True)
+class PersonRow:
+    person: Person
+    appointments: tuple[Appointment, ...]
+    ends_at: datetime | None
+    """The earliest end of an appointment, if it is within `ENDING_SOON`."""
+
+    @property
+    def is_current_staff(self) -> bool:
+        return self.person.stage is PersonStage.AT_WORK
+
+    @property
+    def awaits_password(self) -> bool:
+        return self.is_current_staff and not self.person.has_password
+
+
+STAFF_FILTERS: Mapping[str, Callable[[PersonRow], bool]] = {
+    "": lambda row: row.is_current_staff,
+    "waiting": lambda row: row.awaits_password,
+    "ending": lambda row: row.ends_at is not None,
+    "gone": lambda row: not row.is_current_staff,
+}
+"""The filters of the staff list, by the value of the query parameter `only`."""
+
+
+@router.get("")
+def show_staff_index(ctx: SignedIn) -> Response:
+    province_id = ctx.get_employing_province_id()
+    staff = ctx.container.database.people.list_province_staff(province_id)
+    people = sorted(staff, key=lambda person: vietnamese_sort_key(person.name, is_person=True))
+    rows = [_build_person_row(person, ctx.now) for person in people]
+
+    filter_name = ctx.query_params.get("only", "")
+    search_text = ctx.query_params.get("q", "")[:MAX_SEARCH_LENGTH]
+    filtered_rows = filter(STAFF_FILTERS.get(filter_name, STAFF_FILTERS[""]), rows)
+    matching_rows = [
+        row for row in filtered_rows if matches_search_query(f"{row.person.name} {row.person.login}", search_text)
+    ]
+
+    forms = []
+    links_by_account_id = {}
+    if ctx.actor.holds(Role.ADMINISTRATOR, province_id, ctx.now):
+        if filter_name == "waiting":
+            waiting_ids = [row.person.id for row in rows if row.awaits_password]
+            for account_id, link in ctx.container.database.credentials.list_password_links(waiting_ids).items():
+                links_by_account_id[account_id] = build_invitation_link_view(ctx, link)
+        forms.append(build_act_form(ctx, AdmitPerson, _build_assignable_role_options(ctx)))
+
+    return ctx.render_page(
+        "account/list.html",
+        staff_rows=matching_rows,
+        counts_by_filter={name: len(list(filter(matches, rows))) for name, matches in STAFF_FILTERS.items()},
+        search_text=search_text,
+        forms=forms,
+        links_by_account_id=links_by_account_id,
+    )
+
+
+def build_invitation_link_view(ctx: PageContext, link: Link) -> LinkShown:
+    """Build the link's view, with a blank URL until the user has confirmed with a passkey."""
+    view = LinkShown.from_link(link, ctx.container.settings.public_url)
+    return view.model_copy(update={"address": ""}) if ctx.actor.is_unproved else view
+
+
+def _build_person_row(person: Person, at: datetime) -> PersonRow:
+    appointments = person.list_unexpired_appointments(at)
+    end_times = [
+        appointment.valid_to
+        for appointment in appointments
+        if appointment.valid_to and appointment.valid_to < at + ENDING_SOON
+    ]
+    return PersonRow(person, appointments, min(end_times, default=None))
+
+
+def _build_assignable_role_options(ctx: PageContext) -> FormOptions:
+    role_options = [
+        (str(role_at_scope), ctx.format_role_and_scope(role_at_scope))
+        for role_at_scope in ctx.name_lookup.list_assignable_roles(ctx.get_employing_province_id())
+    ]
+    return FormOptions({"office": role_options}, hidden=["replaces"])
+
+
+@router.post("/acts/admit_person")
+@form_route(show_staff_index)
+async def create_person_account(ctx: SignedIn, form: Form) -> AnyReceipt:
+    request = parse_act_request(form, AdmitPerson, ctx.actor)
+    request = await _confirm_holder_replacement(ctx, form, request, request.login)
+    return await ctx.container.acts.accounts.create_account(ctx.actor, form.idempotency_key, request)
+
+
+async def _confirm_holder_replacement(
+    ctx: PageContext, form: Form, request: AppointmentRequestT, account_id: str
+) -> AppointmentRequestT:
+    """Ask the user to confirm that a new appointment replaces the role's present holder, if it has one."""
+    if await run_in_threadpool(is_repeated_confirmation, ctx, form):
+        return replace(request, replaces=form.get_text("replacing"))
+    holder = await run_in_threadpool(_find_holder_to_replace, ctx, request, account_id)
+    if holder is None:
+        return request
+    role = ctx.get_label("role", parse_role_and_scope(request.office).role)
+    message = ctx.say("page.people.replaced", role=role, day=request.begins_on)
+    review = Review([(holder.name, message)], "account/replacement_review.html", holder.id)
+    await require_review_confirmed(ctx, form, type(request), lambda: review, is_required=True)
+    return replace(request, replaces=holder.id)
+
+
+def _find_holder_to_replace(ctx: PageContext, request: AdmitPerson | Appoint, account_id: str) -> Person | None:
+    """Find another person who holds the requested role (`request.office`), if it may have only one holder."""
+    role_at_scope = parse_role_and_scope(request.office)
+    begins_at = start_of_day(request.begins_on)
+    province_id = ctx.get_employing_province_id()
+    if role_at_scope.role not in SINGLE_HOLDER_ROLES:
+        return None
+
+    for person in ctx.container.database.people.list_province_staff(province_id):
+        holds_role = any(map(role_at_scope.matches_appointment, person.list_unexpired_appointments(begins_at)))
+        if holds_role and person.id != account_id:
+            return person
+    return None
+
+
+@router.get("/{account_id}")
+def show_person(account_id: str, ctx: SignedIn) -> Response:
+    person, allowed_acts = _get_person_and_allowed_acts(ctx, account_id)
+    appointments = person.list_unexpired_appointments(ctx.now)
+    roles_at_scopes = dict.fromkeys(Office(appointment.role, appointment.scope_id) for appointment in appointments)
+    task_summary = _summarise_pending_tasks(ctx, person)
+    options_by_request: FormOptionsByRequest = {
+        Appoint: _build_assignable_role_options(ctx),
+        Relieve: FormOptions(
+            {
+                "office": [
+                    (str(role_at_scope), ctx.format_role_and_scope(role_at_scope)) for role_at_scope in roles_at_scopes
+                ]
+            },
+            intro=task_summary,
+        ),
+        EnterAbsence: FormOptions({"substitute": list_substitute_options(ctx, person)}),
+    }
+
+    hidden_acts = set() if person.list_unexpired_substitutes(ctx.now) else {PersonAct.COME_BACK}
+    is_staying = person.stage is PersonStage.AT_WORK and person.closes_at is None
+    if is_staying:
+        hidden_acts.add(PersonAct.READMIT)
+    may_dismiss = PersonAct.DISMISS in allowed_acts
+    hidden_acts = hidden_acts | {PersonAct.DISMISS}  # A dismissal has its own page.
+    allowed_acts = tuple(act for act in allowed_acts if act not in hidden_acts)
+
+    link = ctx.container.database.credentials.find_password_link(person.id) if allowed_acts else None
+    return ctx.render_page(
+        "account/page.html",
+        person=person,
+        appointments=appointments,
+        invitation_link=link and build_invitation_link_view(ctx, link),
+        is_own_account=person.id == ctx.actor.account_id,
+        may_dismiss=may_dismiss,
+        forms=build_fillable_act_forms(
+            ctx, [request_class for request_class in REQUESTS if request_class.act in allowed_acts], options_by_request
+        ),
+        audit_entries=ctx.container.case_queries.list_chain_entries(person.chain),
+    )
+
+
+def _get_person_and_allowed_acts(ctx: PageContext, account_id: str) -> tuple[Person, tuple[PersonAct, ...]]:
+    """Return the person and the acts that the user may do on their account; none on the user's own."""
+    person = ctx.container.database.people.get_person(account_id)
+    check_may_view_person(
+        ctx.container.case_queries,
+        ctx.actor,
+        person,
+        ctx.now,
+        loaded_provinces=ctx.name_lookup.provinces_by_id.values(),
+    )
+    role_scopes = {Role.ADMINISTRATOR: person.province_id}
+    allowed_acts = PROCEDURE.open_acts(person.stage, ctx.actor, role_scopes, ctx.now)
+    return person, () if person.id == ctx.actor.account_id else allowed_acts
+
+
+def _summarise_pending_tasks(ctx: PageContext, person: Person) -> tuple[str, ...]:
+    tasks = ctx.container.case_queries.list_user_tasks(Actor(person.id, person.name), ctx.now)
+    counts_by_act = Counter(task.act for task in tasks)
+    summary = ", ".join(f"{ctx.get_label('act', act)} ({count})" for act, count in counts_by_act.items())
+    return (ctx.say("page.people.waits", what=summary),) if summary else ()
+
+
+def list_substitute_options(ctx: PageContext, absent_person: Person) -> Options:
+    """List possible substitutes: colleagues in the same unit or body, or all staff if an administrator chooses."""
+    absent_scope_ids = {appointment.scope_id for appointment in absent_person.list_unexpired_appointments(ctx.now)}
+    may_choose_anyone = absent_person.id != ctx.actor.account_id
+
+    options = []
+    for person in ctx.container.database.people.list_province_staff(absent_person.province_id):
+        if not person.may_stand_in_for(absent_person, ctx.now) or person.id == ctx.actor.account_id:
+            continue
+        scope_ids = {appointment.scope_id for appointment in person.list_unexpired_appointments(ctx.now)}
+        if may_choose_anyone or absent_scope_ids & scope_ids:
+            options.append((person.id, ctx.format_name_with_roles(person)))
+    return options
+
+
+@router.get("/{account_id}/leaving")
+def show_departure_page(account_id: str, ctx: SignedIn) -> Response:
+    person, allowed_acts = _get_person_and_allowed_acts(ctx, account_id)
+    check_visible(PersonAct.DISMISS in allowed_acts, "account", account_id)
+
+    # Only the person's own appointments are listed; their duties as a substitute get a warning below.
+    appointments = [
+        appointment for appointment in person.list_unexpired_appointments(ctx.now) if not appointment.in_place_of
+    ]
+    pending_tasks = ctx.container.case_queries.list_user_tasks(
+        ctx.container.database.accounts.get_actor(account_id), ctx.now
+    )
+    appointments_by_role = {appointment.role: appointment for appointment in appointments}
+
+    # Counts only: a task's title names a nominee, whom the administrator may not read.
+    act_counts_by_appointment: defaultdict[Appointment | None, Counter[str]] = defaultdict(Counter)
+    for task in pending_tasks:
+        # A bloc leader's tasks belong to their appointment as unit officer.
+        role_at_scope = Office(task.role, task.scope_id)
+        appointment = next(
+            filter(role_at_scope.matches_appointment, appointments), appointments_by_role.get(Role.UNIT_OFFICER)
+        )
+        act_counts_by_appointment[appointment][task.act] += 1
+
+    warnings = list(_summarise_pending_tasks(ctx, person))
+    absent_ids = dict.fromkeys(duty.in_place_of for duty in person.list_stand_in_duties(ctx.now))
+    for absent_id in absent_ids:
+        warnings.append(ctx.say("page.leaving.stands_in", name=ctx.name_lookup.names_by_account_id[absent_id]))
+
+    return ctx.render_page(
+        "account/dismissal.html",
+        warnings=warnings,
+        person=person,
+        roles_with_task_counts=[
+            (Office(appointment.role, appointment.scope_id), act_counts_by_appointment[appointment])
+            for appointment in appointments
+        ],
+        successor_options=list_substitute_options(ctx, person),
+    )
+
+
+@router.post("/{account_id}/acts/{name}")
+async def submit_account_act(account_id: str, name: str, ctx: SignedIn) -> Response:
+    chain = f"account:{account_id}"
+    render_form = partial(show_person, account_id, ctx)
+    if name == get_request_name(DismissPerson):
+        return await submit_act_form(ctx, chain, REQUESTS, name, partial(show_departure_page, account_id, ctx))
+    if name != get_request_name(Appoint):
+        return await submit_act_form(ctx, chain, REQUESTS, name, render_form)
+
+    async def submit_appointment(form: Form) -> AnyReceipt:
+        request = parse_act_request(form, Appoint, ctx.actor)
+        request = await _confirm_holder_replacement(ctx, form, request, account_id)
+        return await ctx.container.acts.perform_act(account_id, form.idempotency_key, request)
+
+    return await handle_submitted_form(
+        ctx, submit_appointment, redirect_to=build_case_url(chain), render_form=render_form
+    )

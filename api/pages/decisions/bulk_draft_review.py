@@ -1,0 +1,95 @@
+"""The page on which a reviewer clears several drafts at once."""
+
+from dataclasses import dataclass, field
+from functools import partial
+
+from fastapi import APIRouter
+from starlette.concurrency import run_in_threadpool
+from starlette.responses import Response
+
+from api.pages.base.act_submission import submit_acts_in_order
+from api.pages.base.context import PageContext
+from api.pages.base.dependencies import SignedIn
+from api.pages.base.form_handling import handle_submitted_form
+from api.pages.base.form_parsing import ConfirmationNeeded, Form, FormError
+from api.services.papers.decisions import add_expected_names_and_prizes
+from api.services.queries.signer_briefings import list_decision_warnings, load_briefings
+from api.web.route_classes import SnapshotRoute
+from suyton.domain.decision.procedure import DecisionAct
+from suyton.domain.decision.requests import ClearDraft
+from suyton.domain.decision.state import Decision
+from suyton.domain.errors import AccountRequiresPasskey, DomainError
+
+router = APIRouter(prefix="/decisions", route_class=SnapshotRoute)
+
+MAX_DRAFTS_LISTED = 50
+
+
+@dataclass
+class ClearingResults:
+    cleared: list[Decision] = field(default_factory=list)
+    refused: list[tuple[Decision, str]] = field(default_factory=list)
+    """Each with the refusal in words."""
+
+
+@router.get("/clearances")
+def show_drafts_to_clear(ctx: SignedIn) -> Response:
+    return _render_drafts_to_clear(ctx, ClearingResults())
+
+
+def _render_drafts_to_clear(ctx: PageContext, results: ClearingResults) -> Response:
+    container = ctx.container
+    draft_ids = dict.fromkeys(task.case_id for task in ctx.user_tasks if task.act == DecisionAct.CLEAR)
+
+    drafts = []
+    warnings_by_id = {}
+    for draft_id in list(draft_ids)[:MAX_DRAFTS_LISTED]:
+        stored_draft = ctx.get_visible_decision(draft_id)
+        draft = add_expected_names_and_prizes(container.paper_sources, stored_draft, ctx.now)
+        warnings = list_decision_warnings(container.database, container.paper_sources, stored_draft, draft, ctx.now)
+        warnings_by_id[draft_id] = [ctx.say(warning.message_key, **warning.facts) for warning in warnings]
+        drafts.append(draft)
+
+    return ctx.render_page(
+        "decision/bulk_clearing.html",
+        drafts=drafts,
+        briefings_by_id=load_briefings(container.database, container.rulebooks, ctx.reader, drafts),
+        warnings_by_id=warnings_by_id,
+        results=results,
+    )
+
+
+@router.post("/clearances")
+async def clear_drafts(ctx: SignedIn) -> Response:
+    results = ClearingResults()
+    return await handle_submitted_form(
+        ctx,
+        partial(_clear_ticked_drafts, ctx, results),
+        redirect_to="/tasks",
+        render_form=partial(_render_drafts_to_clear, ctx, results),
+    )
+
+
+async def _clear_ticked_drafts(ctx: PageContext, results: ClearingResults, form: Form) -> None:
+    """Clear each ticked draft unless it has changed since it was shown, and show the page again with the results."""
+    for draft, revision in await run_in_threadpool(_read_ticked_drafts, ctx, form):
+        key = f"{form.idempotency_key}:{draft.id}:{revision}"
+        try:
+            await submit_acts_in_order(ctx, draft.id, key, [ClearDraft(ctx.actor)], revision)
+        except AccountRequiresPasskey:
+            raise
+        except DomainError as refusal:
+            results.refused.append((draft, await run_in_threadpool(ctx.format_domain_error, refusal)))
+        else:
+            results.cleared.append(draft)
+    raise ConfirmationNeeded
+
+
+def _read_ticked_drafts(ctx: PageContext, form: Form) -> list[tuple[Decision, int]]:
+    """List the ticked drafts, each with the revision that the page showed."""
+    ticked_ids = dict.fromkeys(form.get_all_values("decision_id"))
+    if not ticked_ids:
+        raise FormError("nothing_ticked")
+    return [
+        (ctx.get_visible_decision(draft_id), form.parse_whole_number(f"revision:{draft_id}")) for draft_id in ticked_ids
+    ]

@@ -1,0 +1,282 @@
+"""The routes and tabs of a decision's page, on which it is signed and issued."""
+
+from collections.abc import Iterable
+from dataclasses import replace
+from functools import partial
+from urllib.parse import quote
+
+from fastapi import APIRouter
+from starlette.concurrency import run_in_threadpool
+from starlette.responses import RedirectResponse, Response
+
+from api.pages.base.act_submission import allow_uploads_for, submit_act_form
+from api.pages.base.case_page_components import Tab
+from api.pages.base.context import PageContext
+from api.pages.base.dependencies import SignedIn, SignedInAsOfDay
+from api.pages.base.form_handling import form_route, store_uploaded_files
+from api.pages.base.form_parsing import Form, read_key_password_or_pin
+from api.pages.base.formatting import Options
+from api.pages.base.receipt_cookie import AnyReceipt
+from api.pages.decisions.forms import (
+    build_cancellation_title,
+    build_decision_act_forms,
+    can_correct_or_cancel,
+    has_shared_numbering,
+    list_decision_signers,
+    may_draft_again,
+)
+from api.pages.decisions.hand_signed_entry import PAPER_ENTRY_REQUESTS, record_decision_signed_on_paper
+from api.pages.decisions.higher_level_decisions import build_url_to_record_higher_award, find_forwarded_nominations
+from api.pages.decisions.preview import build_decision_preview, read_stored_decision_pdf
+from api.pages.decisions.progress_steps import build_decision_progress_steps
+from api.pages.decisions.recipient_labels import build_recipient_labels
+from api.pages.decisions.signing_options import SigningOptions, build_signing_options
+from api.services.papers.decisions import (
+    DRAFT_PAPERS,
+    DecisionPaper,
+    add_expected_names_and_prizes,
+    add_expected_prizes,
+    list_decision_word_drafts,
+    list_papers_for_reader,
+)
+from api.services.queries.archive_retention import find_handover_status
+from api.services.queries.pending_acts import date_tasks_from_last_clearance
+from api.services.queries.signer_briefings import load_briefings
+from api.services.visibility import may_read_unit_data
+from api.web.files import build_page_image_response
+from api.web.middleware.body_limit import accepts_uploads
+from api.web.route_classes import SnapshotRoute
+from suyton.adapters.documents.page_images import render_page_png
+from suyton.domain.decision import requests as of_decision
+from suyton.domain.decision.changes_since_reading import hash_decision_content
+from suyton.domain.decision.issuing import PaperStage, map_files_by_stage
+from suyton.domain.decision.procedure import STAGES_BEFORE_ISSUE, DecisionAct, DecisionStage
+from suyton.domain.decision.signer_briefing import Briefing
+from suyton.domain.decision.state import Decision
+from suyton.domain.errors import CannotReview, NotAuthorised, NotYourTurn
+from suyton.domain.roles_and_permissions import Role
+
+router = APIRouter(prefix="/decisions", route_class=SnapshotRoute)
+
+
+@router.get("/{decision_id}/papers/{stage}")
+def show_stored_paper(decision_id: str, stage: PaperStage, ctx: SignedInAsOfDay, page: int = 0) -> Response:
+    """Redirect to the file's API URL, or with `page` return an image of that page."""
+    if not page:
+        file_url = f"/api/v1/decisions/{decision_id}/papers/{stage}{ctx.past_day_query_string}"
+        return RedirectResponse(file_url, 303)
+    if stage is PaperStage.ISSUED and (scan := ctx.get_visible_decision(decision_id).scan):
+        return build_page_image_response(ctx.container.previews.render_page_png(scan.sha256, page), page)
+    return build_page_image_response(render_page_png(read_stored_decision_pdf(ctx, decision_id, stage), page), page)
+
+
+@router.get("/{decision_id}")
+def show_decision(decision_id: str, ctx: SignedInAsOfDay) -> Response:
+    return _render_decision_page(ctx, decision_id)
+
+
+@router.get("/{decision_id}/recipients")
+def show_recipients(decision_id: str, ctx: SignedInAsOfDay) -> Response:
+    return _render_decision_page(ctx, decision_id, part="recipients")
+
+
+@router.get("/{decision_id}/history")
+def show_decision_history(decision_id: str, ctx: SignedInAsOfDay) -> Response:
+    return _render_decision_page(ctx, decision_id, part="history")
+
+
+def _load_briefing_before_issue(ctx: PageContext, decision: Decision) -> dict[str, Briefing]:
+    """Load the signer's briefing for an unissued decision; once it is signed, only if the briefing has findings."""
+    if decision.stage not in STAGES_BEFORE_ISSUE:
+        return {}
+    briefings = load_briefings(ctx.container.database, ctx.container.rulebooks, ctx.reader, [decision])
+    is_draft = decision.stage is DecisionStage.IN_SIGNING
+    return {decision_id: briefing for decision_id, briefing in briefings.items() if is_draft or briefing.has_findings}
+
+
+def _render_decision_page(ctx: PageContext, decision_id: str, part: str = "text") -> Response:
+    queries = ctx.queries_as_of_day
+    decision = ctx.get_visible_decision(decision_id)
+    if ctx.past_day:
+        (decision,) = add_expected_prizes(ctx.container.paper_sources, (decision,), ctx.as_of_time)
+    else:
+        decision = add_expected_names_and_prizes(ctx.container.paper_sources, decision, ctx.now)
+    signing_options = build_signing_options(ctx, decision)
+    acts = ctx.list_possible_acts(decision) - signing_options.hidden_acts
+    signing_act = _find_signing_act(acts)
+    may_change = can_correct_or_cancel(ctx, decision)
+    entries = queries.list_chain_entries(decision.chain, ctx.visibility)
+    amendments = queries.list_decision_changes(decision.id, ctx.visibility)
+    tasks = date_tasks_from_last_clearance(queries.list_case_tasks(decision.chain), decision.review)
+
+    return ctx.render_page(
+        f"decision/{part}.html",
+        briefings_by_id=_load_briefing_before_issue(ctx, decision) if part == "text" and not ctx.past_day else {},
+        decision=decision,
+        steps=build_decision_progress_steps(ctx, decision, entries[0].entry.at),
+        tabs=_build_decision_tabs(ctx, decision, len(entries)),
+        download_links=[] if signing_options.is_overtaken else _list_downloads(ctx, decision),
+        acts=acts,
+        signing_options=signing_options,
+        signing_act=signing_act,
+        is_print_offered=_is_print_offered(signing_options, signing_act, acts),
+        content_hash=hash_decision_content(decision) if DecisionAct.SIGN in acts else "",
+        is_register_shared=has_shared_numbering(ctx, decision.province_id),
+        forms=build_decision_act_forms(ctx, decision, acts),
+        may_correct_or_cancel=may_change,
+        may_draft_again=may_draft_again(ctx, decision),
+        recipient_options=[*build_recipient_labels(ctx, decision).items()],
+        handover_status=ctx.visibility.can_read_whole_province(decision.province_id)
+        and find_handover_status(ctx.container.database, ctx.container.rulebooks, decision),
+        signers=list_decision_signers(ctx, decision) if may_change else None,
+        cancellation_title=build_cancellation_title(ctx, decision) if may_change else "",
+        amendments=amendments,
+        amendments_by_nomination_id=_map_recipients_to_issued_changes(amendments),
+        readable_nomination_ids=_list_readable_nomination_ids(ctx, decision),
+        # The clerk's task for a paper signature has the signer's deadline; show that only once.
+        pending_tasks=[task for task in tasks if task.act != DecisionAct.ISSUE_ON_PAPER],
+        lacks_reviewer=not signing_options.is_overtaken and any(task.act == DecisionAct.TAKE_BACK for task in tasks),
+        review_refusal=_explain_why_user_cannot_review(ctx, decision),
+        forwarded_nominations_by_id=find_forwarded_nominations(ctx, decision),
+        shows_update_progress=ctx.visibility.can_read_whole_province(decision.province_id),
+        higher_decision_url=build_url_to_record_higher_award(ctx, decision),
+        entries=entries,
+        **(build_decision_preview(ctx, decision) if part == "text" else {}),
+    )
+
+
+def _find_signing_act(acts: set[str]) -> DecisionAct | None:
+    """Return what the user can do with a key: sign, or issue, which includes numbering."""
+    if DecisionAct.SIGN in acts:
+        return DecisionAct.SIGN
+    return DecisionAct.ISSUE if acts & {DecisionAct.NUMBER, DecisionAct.ISSUE} else None
+
+
+def _is_print_offered(signing_options: SigningOptions, signing_act: DecisionAct | None, acts: set[str]) -> bool:
+    """Return whether the page's main button prints the draft, to be signed by hand."""
+    can_sign_here = signing_act is not None and signing_options.has_key
+    is_for_paper = signing_options.methods.requires_paper or DecisionAct.ISSUE_ON_PAPER in acts
+    return bool(signing_options.print_url and acts) and is_for_paper and not can_sign_here
+
+
+def _explain_why_user_cannot_review(ctx: PageContext, decision: Decision) -> str | None:
+    """Tell a reviewer why this draft under review is not theirs to clear; None for anybody else."""
+    step = decision.pending_review
+    if step is None or ctx.past_day or not ctx.actor.scopes(Role.DRAFT_REVIEWER, ctx.now):
+        return None
+
+    request = of_decision.ClearDraft(ctx.actor)
+    try:
+        request.require_own_step(decision, request.to_act("", ctx.now))
+    except CannotReview as refusal:
+        return ctx.format_domain_error(refusal)
+    except (NotYourTurn, NotAuthorised):
+        return ctx.say("error.not_your_turn", holder=step.body_name)
+    return None
+
+
+def _map_recipients_to_issued_changes(amendments: Iterable[Decision]) -> dict[str, Decision]:
+    amendments_by_nomination_id = {}
+    for amendment in amendments:
+        if amendment.stage is DecisionStage.ISSUED:
+            for recipient in amendment.current_recipients:
+                amendments_by_nomination_id[recipient.nomination_id] = amendment
+    return amendments_by_nomination_id
+
+
+def _list_readable_nomination_ids(ctx: PageContext, decision: Decision) -> set[str]:
+    return {
+        recipient.nomination_id
+        for recipient in decision.recipients
+        if may_read_unit_data(ctx.visibility, recipient.unit_id)
+    }
+
+
+def _list_downloads(ctx: PageContext, decision: Decision) -> Options:
+    """List a decision's downloads as (URL, label), the most useful first."""
+    papers_url = f"/decisions/{quote(decision.id)}/papers"
+    day_query = ctx.past_day_query_string
+    stored_links = [
+        (f"{papers_url}/{stage}{day_query}", ctx.get_label("paper_stage", stage))
+        for stage, file in reversed(map_files_by_stage(decision).items())
+        if file is not None
+    ]
+
+    sources = replace(ctx.container.paper_sources, case_queries=ctx.queries_as_of_day)
+    papers = sorted(
+        list_papers_for_reader(sources, decision, ctx.reader),
+        key=lambda paper: paper is DecisionPaper.CERTIFICATE_OVERPRINT,  # after the money table
+    )
+    rendered_links = [
+        (f"{papers_url}/drawn/{paper}{day_query}", ctx.get_label("drawn", paper))
+        for paper in papers
+        if not (ctx.past_day and paper in DRAFT_PAPERS)  # a draft can be rendered only for today
+    ]
+
+    word_draft_kinds = () if ctx.past_day else list_decision_word_drafts(decision)
+    word_links = [(f"{papers_url}/drafts/{draft}", ctx.get_label("draft", draft)) for draft in word_draft_kinds]
+    if word_links:
+        word_links.append(("/drafts/fields", ctx.say("page.drafts.link")))
+
+    if decision.stage is DecisionStage.IN_SIGNING:
+        return [*stored_links, *reversed(rendered_links), *word_links]  # the print copy before the reading copy
+    return [*stored_links[:1], *rendered_links, *stored_links[1:], *word_links]
+
+
+def _build_decision_tabs(ctx: PageContext, decision: Decision, entry_count: int) -> tuple[Tab, ...]:
+    url = f"/decisions/{quote(decision.id)}"
+    return (
+        Tab(url, ctx.say("page.decision.text")),
+        Tab(f"{url}/recipients", ctx.say("page.decisions.recipients"), str(len(decision.current_recipients))),
+        Tab(f"{url}/history", ctx.say("page.history.of_case"), str(entry_count)),
+    )
+
+
+@router.post("/{decision_id}/acts/{name}")
+@allow_uploads_for(of_decision.REQUESTS)
+async def do_decision_act(decision_id: str, name: str, ctx: SignedIn) -> Response:
+    redisplay = partial(show_decision, decision_id, ctx)
+    if name in PAPER_ENTRY_REQUESTS:
+        return await record_decision_signed_on_paper(ctx, decision_id, name, redisplay)
+    return await submit_act_form(ctx, f"decision:{decision_id}", of_decision.REQUESTS, name, redisplay)
+
+
+@router.post("/{decision_id}/signature")
+@accepts_uploads
+@form_route(show_decision, "/decisions/{decision_id}")
+async def sign_decision(decision_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
+    """Sign a decision with a password or PIN, or upload a file that was signed elsewhere."""
+    signing = ctx.container.acts.signing
+    key = form.idempotency_key
+    revision = form.seen_revision
+    if files := await store_uploaded_files(ctx, form):
+        return await signing.submit_signed_pdf(ctx.actor, key, decision_id, files[0], expected_revision=revision)
+
+    secret = read_key_password_or_pin(form, alternative_paper_kind="signed_paper")
+    await run_in_threadpool(_record_content_read, ctx, decision_id, form.get_text("words"))
+    return await signing.sign_decision(ctx.actor, key, decision_id, secret, expected_revision=revision)
+
+
+def _record_content_read(ctx: PageContext, decision_id: str, content_hash: str) -> None:
+    if content_hash and ctx.get_visible_decision(decision_id).signer_id == ctx.actor.account_id:
+        ctx.container.database.read_drafts.record_content_read(ctx.actor.account_id, decision_id, content_hash)
+
+
+@router.post("/{decision_id}/issue")
+@accepts_uploads
+@form_route(show_decision, "/decisions/{decision_id}")
+async def issue_decision(decision_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
+    """Seal and issue a decision with a password or PIN, or upload a file sealed elsewhere."""
+    signing = ctx.container.acts.signing
+    publish = form.get_text("publish") == "yes"
+    key = form.idempotency_key
+    revision = form.seen_revision
+    if files := await store_uploaded_files(ctx, form):
+        return await signing.submit_sealed_pdf(
+            ctx.actor, key, decision_id, files[0], publish, expected_revision=revision
+        )
+
+    secret = read_key_password_or_pin(form, alternative_paper_kind="sealed_paper")
+    return await signing.seal_and_issue_decision(
+        ctx.actor, key, decision_id, secret, publish, expected_revision=revision
+    )

@@ -1,0 +1,213 @@
+"""The page of one nomination, with a URL per tab: papers, eligibility, scores, votes and history."""
+
+from collections.abc import Iterator
+from functools import partial
+from typing import Any
+
+from fastapi import APIRouter
+from starlette.responses import Response
+
+from api.pages.base.act_forms import build_fillable_act_forms
+from api.pages.base.act_submission import allow_uploads_for, submit_act_form
+from api.pages.base.case_page_components import Tab
+from api.pages.base.context import PageContext
+from api.pages.base.dependencies import SignedIn, SignedInAsOfDay
+from api.pages.base.form_handling import form_route, handle_submitted_form
+from api.pages.base.form_parsing import Form
+from api.pages.base.receipt_cookie import AnyReceipt
+from api.pages.nominations.case_papers import list_case_papers
+from api.pages.nominations.fact_confirmation import confirm_facts_and_pass, confirm_form_facts
+from api.pages.nominations.forms import build_act_form_options
+from api.pages.nominations.offered_acts import list_offered_requests
+from api.pages.nominations.progress_steps import build_progress_steps, describe_who_has_case, name_receiving_body
+from api.pages.nominations.view_model import NominationView, PastNominationView, is_appraising
+from api.pages.rounds.score_grid import build_score_grid
+from api.pages.rounds.top_rank_awards import list_top_rank_awards
+from api.services.queries.final_check_findings import load_appraisal_findings
+from api.services.queries.pending_acts import group_pending_tasks
+from api.services.texts.finding_text import translate_fact_used_by_rule
+from api.services.visibility import check_visible
+from api.web.route_classes import SnapshotRoute
+from api.web.templating import build_case_url
+from suyton.domain.errors import Unknown
+from suyton.domain.nomination import requests as nomination_requests
+from suyton.domain.nomination.history.dossier_versions import build_file_id
+from suyton.domain.nomination.procedure import NominationAct
+from suyton.domain.nomination.state import Nomination
+from suyton.domain.record.identity import describe_record
+from suyton.domain.record.record import Answer, Finding, RatingLevel
+
+router = APIRouter(prefix="/nominations/{nomination_id}", route_class=SnapshotRoute)
+
+
+def build_nomination_tabs(case: NominationView, ctx: PageContext) -> Iterator[Tab]:
+    say = ctx.say
+    case_url = case.url
+    papers = list(list_case_papers(case, ctx))
+    papers_url = case_url
+    if case.may_resubmit:
+        missing_paper_count = len(case.nomination.to_bring)
+        yield Tab(case_url, say("page.to_bring.title"), str(missing_paper_count) if missing_paper_count else "")
+        papers_url = f"{case_url}?paper={papers[0].key}"
+    is_paper_open = "paper" in ctx.query_params
+    yield Tab(papers_url, say("page.nomination.papers"), str(len(case.dossier.current)), is_paper_open)
+
+    if case.may_read_record:
+        unclear_count = len(case.findings_by_answer[Answer.CANNOT_TELL])
+        badge = say("page.nomination.unclear", count=unclear_count) if unclear_count else ""
+        yield Tab(f"{case_url}/eligibility", say("page.nomination.eligibility"), badge)
+    if case.unit_score:
+        score = case.unit_score.final_score or case.unit_score.latest_score
+        yield Tab(f"{case_url}/scores", say("page.nomination.scores"), ctx.format_number(score))
+    if case.bloc_and_council_votes:
+        vote_results = [vote.totals.result for vote in case.bloc_and_council_votes if vote.totals]
+        badge = f"{vote_results[-1].yes}/{vote_results[-1].of}" if vote_results else ""
+        yield Tab(f"{case_url}/votes", say("page.nomination.votes"), badge)
+
+    is_explained = ctx.request.url.path.endswith("/explain")
+    yield Tab(f"{case_url}/history", say("page.nomination.history"), "", is_explained)
+
+
+@router.get("")
+def show_nomination_papers(nomination_id: str, ctx: SignedInAsOfDay, paper: str = "") -> Response:
+    """Show a nomination with a preview of one paper, by default the first.
+
+    A user who must complete the dossier sees what is missing instead. With `on`, the case is shown
+    as it was at the end of that day.
+    """
+    if ctx.past_day:
+        return render_past_nomination(ctx, nomination_id)
+    case = NominationView(ctx, nomination_id)
+    if case.may_resubmit and not paper:
+        return _render_nomination_tab(ctx, case, "to_bring", main_act="resubmit", build_file_id=build_file_id)
+    papers = list(list_case_papers(case, ctx))
+    shown_paper = next((case_paper for case_paper in papers if case_paper.key == paper), papers[0])
+    return _render_nomination_tab(
+        ctx, case, "papers", papers=papers, shown_paper=shown_paper, preview=shown_paper.build_preview()
+    )
+
+
+def render_past_nomination(ctx: PageContext, nomination_id: str) -> Response:
+    case = PastNominationView(ctx, nomination_id)
+    pending_acts = group_pending_tasks(case.open_tasks, ctx.name_lookup, ctx.deadline_sources)
+    return ctx.render_page(
+        "nomination/past_day.html",
+        case=case,
+        nomination=case.nomination,
+        progress_steps=list(build_progress_steps(case, ctx)),
+        pending_acts=pending_acts,
+        who_has_case=describe_who_has_case(case, ctx, pending_acts),
+    )
+
+
+@router.get("/eligibility")
+def show_eligibility(nomination_id: str, ctx: SignedIn) -> Response:
+    case = NominationView(ctx, nomination_id)
+    check_visible(case.may_read_record, "nomination", nomination_id)
+    ground_names_by_id = {ground.id: ctx.get_localized_name(ground) for ground in case.award_rule.grounds}
+    format_fact = partial(translate_fact_used_by_rule, ctx.container.wording, ctx.language)
+    return _render_nomination_tab(
+        ctx,
+        case,
+        "eligibility",
+        ground_names_by_id=ground_names_by_id,
+        format_used_fact=format_fact,
+        top_rank_awards=list_top_rank_awards(ctx, case.bloc_round),
+    )
+
+
+@router.post("/facts")
+@router.post("/conditions")
+@form_route(show_eligibility, "/nominations/{nomination_id}")
+def confirm_nominee_facts(nomination_id: str, ctx: SignedIn, form: Form) -> AnyReceipt | None:
+    """Confirm facts without passing the dossier, as the pages of earlier releases do."""
+    return confirm_form_facts(ctx, nomination_id, form)
+
+
+@router.get("/scores")
+def show_nomination_scores(nomination_id: str, ctx: SignedIn) -> Response:
+    case = NominationView(ctx, nomination_id)
+    round_ = case.bloc_round
+    unit_score = case.unit_score
+    if round_ is None or unit_score is None:
+        raise Unknown(noun="nomination", id=nomination_id)
+    criterion_scores = build_score_grid(ctx, round_).list_unit_cells(unit_score) if round_.table else ()
+    return _render_nomination_tab(
+        ctx, case, "scores", criterion_scores=criterion_scores, top_rank_awards=list_top_rank_awards(ctx, round_)
+    )
+
+
+@router.get("/votes")
+def show_nomination_votes(nomination_id: str, ctx: SignedIn) -> Response:
+    case = NominationView(ctx, nomination_id)
+    check_visible(bool(case.bloc_and_council_votes), "nomination", nomination_id)
+    return _render_nomination_tab(ctx, case, "votes")
+
+
+@router.get("/history")
+def show_nomination_history(nomination_id: str, ctx: SignedIn) -> Response:
+    return _render_nomination_tab(ctx, NominationView(ctx, nomination_id), "history")
+
+
+@router.get("/explain")
+def show_nomination_explanation(nomination_id: str, ctx: SignedIn) -> Response:
+    return _render_nomination_tab(ctx, NominationView(ctx, nomination_id), "explain")
+
+
+def _list_warnings_for_appraiser(ctx: PageContext, case: Nomination) -> list[Finding]:
+    return load_appraisal_findings(ctx.container.database, ctx.reader, case) if is_appraising(ctx, case) else []
+
+
+def _list_duplicates_for_appraiser(ctx: PageContext, case: Nomination) -> list[tuple[str, str]]:
+    """List the id and description of other records that may be the nominee's, if the user is appraising the case."""
+    namesakes = ctx.container.database.subject_records.list_nominee_namesakes(case) if is_appraising(ctx, case) else []
+    return [
+        (record.id, f"{describe_record(record)} ({ctx.name_lookup.get_unit_name(record.unit_id)})")
+        for record in namesakes
+    ]
+
+
+def _render_nomination_tab(
+    ctx: PageContext, case: NominationView, tab_name: str, *, main_act: str = "", **context: Any
+) -> Response:
+    """Render one tab of the nomination's page; `main_act` names an act whose form is the tab's main content."""
+    nomination = case.nomination
+    request_classes = list_offered_requests(ctx, nomination, needs_allowance_reason=case.may_justify_excess)
+    forms = build_fillable_act_forms(
+        ctx, request_classes, build_act_form_options(ctx, case, request_classes), nomination
+    )
+    awaited_acts = {task.act for task in case.user_tasks}
+    pending_acts = group_pending_tasks(case.open_tasks, ctx.name_lookup, ctx.deadline_sources)
+    return ctx.render_page(
+        f"nomination/{tab_name}.html",
+        case=case,
+        nomination=nomination,
+        progress_steps=list(build_progress_steps(case, ctx)),
+        tabs=list(build_nomination_tabs(case, ctx)),
+        # The acts that the user has a task for come first.
+        forms=sorted(forms, key=lambda form: form.name not in awaited_acts),
+        may_propose_again=ctx.caller_steps.can_propose_again(nomination),
+        main_act=main_act,
+        rating_level_options=ctx.build_select_options("rating_level", RatingLevel),
+        possible_duplicates=_list_duplicates_for_appraiser(ctx, nomination),
+        warning_findings=_list_warnings_for_appraiser(ctx, nomination),
+        move_warnings=ctx.move_warnings.list_warnings([nomination]) if is_appraising(ctx, nomination) else (),
+        pending_acts=pending_acts,
+        who_has_case=describe_who_has_case(case, ctx, pending_acts),
+        sent_to=name_receiving_body(ctx, nomination),
+        **context,
+    )
+
+
+@router.post("/acts/{name}")
+@allow_uploads_for(nomination_requests.REQUESTS)
+async def do_nomination_act(nomination_id: str, name: str, ctx: SignedIn) -> Response:
+    chain = f"nomination:{nomination_id}"
+
+    render_form = partial(show_nomination_papers, nomination_id, ctx)
+    if name == NominationAct.PASS_APPRAISAL:
+        pass_appraisal = partial(confirm_facts_and_pass, ctx, nomination_id)
+        return await handle_submitted_form(
+            ctx, pass_appraisal, redirect_to=build_case_url(chain), render_form=render_form
+        )
+    return await submit_act_form(ctx, chain, nomination_requests.REQUESTS, name, render_form)

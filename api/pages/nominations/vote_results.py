@@ -1,0 +1,105 @@
+"""The votes of the bloc and the council on one nomination, as its page shows them."""
+
+from dataclasses import dataclass
+from datetime import datetime
+
+from api.pages.base.context import PageContext
+from api.services.queries.status_explanation import (
+    find_rulebook,
+)
+from suyton.domain.ballot.paper_count import PaperCount, PaperCounts, find_paper_count
+from suyton.domain.nomination.summary import CaseSummary, VoteResult
+from suyton.domain.round.procedure import RoundStage
+from suyton.domain.round.state import BlocRound
+from suyton.domain.rules.award_rules import Station
+from suyton.domain.rules.rulebook import AwardRule
+from suyton.domain.sitting.minutes import MinutesData, RoundMinutes, build_round_minutes, build_sitting_minutes
+from suyton.domain.sitting.procedure import COUNTED_STAGES, SittingStage
+from suyton.domain.sitting.state import Sitting
+
+
+@dataclass(frozen=True)
+class VoteTotals:
+    """The result of a counted vote, with the numbers of yes votes and of participants that it needed."""
+
+    result: VoteResult
+    votes_needed: int
+    quorum: int
+
+
+@dataclass(frozen=True, kw_only=True)
+class BodyVote:
+    """The vote of a bloc or council on one nomination."""
+
+    station: Station
+    body_name: str
+    is_secret: bool
+    meets_at: datetime | None = None
+    is_open: bool = False
+    is_hidden: bool = False
+    """True if the user may not read the council's sittings."""
+    ballot_id: str = ""
+    totals: VoteTotals | None = None
+    """None until the votes are counted."""
+    paper_counts: PaperCounts = ()
+
+    @property
+    def paper_count(self) -> PaperCount | None:
+        return find_paper_count(self.paper_counts, self.ballot_id)
+
+
+def build_bloc_vote(
+    ctx: PageContext, summary: CaseSummary, nomination_id: str, round_: BlocRound, rule: AwardRule
+) -> BodyVote:
+    """Describe the bloc's vote on a nomination, with the earlier ballot if the second did not list it."""
+    second_ballot = round_.second
+    is_on_latest_ballot = second_ballot is None or nomination_id in {
+        candidate.nomination_id for candidate in second_ballot.slate
+    }
+    is_open = round_.stage is RoundStage.BALLOTING and is_on_latest_ballot
+    ballot_id = round_.ballot_id if second_ballot is None or is_on_latest_ballot else second_ballot.first.ballot_id
+    minutes = build_round_minutes(round_, find_rulebook(ctx.container.rulebooks, round_))
+    return BodyVote(
+        station=Station.BLOC,
+        body_name=round_.bloc_name,
+        is_secret=rule.bloc_ballot.secret,
+        is_open=is_open,
+        ballot_id=ballot_id,
+        paper_counts=round_.paper_counts,
+        totals=None if is_open else _find_vote_totals(summary, nomination_id, round_.chain, minutes),
+    )
+
+
+def build_council_vote(
+    summary: CaseSummary, nomination_id: str, sitting: Sitting, rule: AwardRule, station: Station
+) -> BodyVote:
+    """Describe the council's vote on a nomination, with the totals once the votes are counted."""
+    second_ballot = sitting.second
+    revoted_ids = {candidate.nomination_id for candidate in second_ballot.slate} if second_ballot else set()
+    previous_tally = second_ballot.first if second_ballot else None
+    # The page finds a paper count by its ballot id, so it needs the ballot that listed this nomination.
+    is_on_paper_without_revote = bool(sitting.paper_counts) and nomination_id not in revoted_ids
+
+    totals = None
+    if sitting.stage in COUNTED_STAGES:
+        totals = _find_vote_totals(summary, nomination_id, sitting.chain, build_sitting_minutes(sitting))
+    return BodyVote(
+        station=station,
+        body_name=sitting.council_name,
+        is_secret=rule.council_ballot.secret,
+        meets_at=sitting.meets_at,
+        is_open=sitting.stage is SittingStage.VOTING,
+        ballot_id=previous_tally.ballot_id if previous_tally and is_on_paper_without_revote else sitting.ballot_id,
+        paper_counts=sitting.paper_counts,
+        totals=totals,
+    )
+
+
+def _find_vote_totals(
+    summary: CaseSummary, nomination_id: str, meeting_chain: str, minutes: RoundMinutes | MinutesData | None
+) -> VoteTotals | None:
+    result = next((vote for vote in summary.votes if vote.chain == meeting_chain), None)
+    if result is None or minutes is None:
+        return None
+    votes_needed = next(tally.needed for tally in minutes.lines if tally.nomination_id == nomination_id)
+    return VoteTotals(result, votes_needed, minutes.quorum_needed)

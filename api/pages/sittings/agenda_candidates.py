@@ -1,0 +1,89 @@
+"""The rules of a sitting's agenda, and the waiting nominations that fit it."""
+
+from collections.abc import Sequence
+from functools import partial
+
+from api.pages.base.context import PageContext
+from api.pages.base.formatting import Options
+from api.pages.base.nomination_filter_parsing import list_cases_with_selected
+from api.pages.rounds.ballots import list_candidate_options
+from api.services.sitting_and_decision_rules import (
+    list_agenda_rules,
+    list_case_rules,
+    list_rules_of_agendas,
+    load_sitting_rulebook,
+)
+from suyton.adapters.persistence.paging import iterate_pages
+from suyton.adapters.persistence.queries.nomination_filters import NominationFilter
+from suyton.domain.errors import MixedRules
+from suyton.domain.nomination.acts_from_other_cases import build_ballot_candidate
+from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.nomination.state import Nomination
+from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.rules.sitting_and_decision_rules import CaseRules, list_sitting_refusals
+from suyton.domain.sitting.agenda_items import can_add_items
+from suyton.domain.sitting.procedure import PROCEDURE, SittingAct
+from suyton.domain.sitting.state import Sitting, build_role_scopes
+
+
+def list_sittings_taking_items(ctx: PageContext) -> list[Sitting]:
+    """List the open sittings to whose agenda the user can add a waiting nomination."""
+    queries = ctx.container.case_queries
+    sittings = [sitting for sitting in queries.list_open_sittings(ctx.visibility) if _may_add_items(ctx, sitting)]
+    if not sittings:
+        return []
+    rules_of_agendas = list_rules_of_agendas(queries, ctx.container.rulebooks, sittings)
+    read_waiting_page = partial(queries.list_nominations, _build_awaiting_council_filter(ctx))
+
+    # The first page usually has a nomination for every sitting, and then the others are not read.
+    fitting_sitting_ids = set()
+    for nominations in iterate_pages(read_waiting_page):
+        for sitting, agenda_rules in zip(sittings, rules_of_agendas, strict=True):
+            if any(_fits_agenda(ctx, nomination, sitting, agenda_rules) for nomination in nominations):
+                fitting_sitting_ids.add(sitting.id)
+        if len(fitting_sitting_ids) == len(sittings):
+            break
+    return [sitting for sitting in sittings if sitting.id in fitting_sitting_ids]
+
+
+def _may_add_items(ctx: PageContext, sitting: Sitting) -> bool:
+    """Ask only the procedure, because trying the act would run several queries for each sitting."""
+    acts = PROCEDURE.open_acts(sitting.stage, ctx.actor_for_forms, build_role_scopes(sitting), ctx.now)
+    return SittingAct.ADD_ITEMS in acts and can_add_items(sitting)
+
+
+def _fits_agenda(ctx: PageContext, case: Nomination, sitting: Sitting, agenda_rules: Sequence[CaseRules]) -> bool:
+    return case.review_body is sitting.body and not any(list_agenda_rule_conflicts(ctx, [case], agenda_rules))
+
+
+def list_agenda_rule_conflicts(
+    ctx: PageContext, cases: Sequence[Nomination], agenda_rules: Sequence[CaseRules] = ()
+) -> list[MixedRules | None]:
+    """List why each case cannot join the agenda and the cases before it. Cases under the same rules are judged once."""
+    rule_keys = [(case.province_id, case.pack_id, case.pack_sha256, case.award_id, case.subject_kind) for case in cases]
+    cases_by_key = dict(zip(rule_keys, cases, strict=True))
+
+    rules = list_case_rules(ctx.container.rulebooks, cases_by_key.values())
+    conflicts = list_sitting_refusals([*agenda_rules, *rules])[len(agenda_rules) :]
+    conflicts_by_key = dict(zip(cases_by_key, conflicts, strict=True))
+    return [conflicts_by_key[key] for key in rule_keys]
+
+
+def _build_awaiting_council_filter(ctx: PageContext) -> NominationFilter:
+    return NominationFilter(stages=(NominationStage.AWAITING_COUNCIL,), is_not_held=True, visible_to=ctx.visibility)
+
+
+def list_awaiting_council(ctx: PageContext, selected_ids: tuple[str, ...] = ()) -> tuple[Nomination, ...]:
+    """List the nominations awaiting the council that are not yet on an agenda."""
+    filters = _build_awaiting_council_filter(ctx)
+    return list_cases_with_selected(ctx.queries_as_of_day.list_nominations, filters, selected_ids)
+
+
+def get_sitting_rulebook(ctx: PageContext, sitting: Sitting) -> Rulebook:
+    return load_sitting_rulebook(ctx.container.case_queries, ctx.container.rulebooks, sitting)
+
+
+def list_addable_nominations(ctx: PageContext, sitting: Sitting) -> Options:
+    agenda_rules = list_agenda_rules(ctx.container.case_queries, ctx.container.rulebooks, sitting)
+    addable_cases = [case for case in list_awaiting_council(ctx) if _fits_agenda(ctx, case, sitting, agenda_rules)]
+    return list_candidate_options(ctx, map(build_ballot_candidate, addable_cases))

@@ -1,0 +1,221 @@
+"""Briefings: what the pages show a voter or a signer, from the same queries, as JSON."""
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
+
+from fastapi import APIRouter, Request
+
+from api.routes.nomination_summary import build_vote_summaries
+from api.routes.read_dependencies import CallerVisibility
+from api.schemas import summary_examples
+from api.schemas.voter_and_signer_briefings import (
+    BriefingCandidate,
+    BriefingRecipient,
+    BriefingWarning,
+    DecisionBriefing,
+    VoterBriefing,
+)
+from api.services.papers.decisions import add_expected_names_and_prizes
+from api.services.papers.dependencies import Reader
+from api.services.queries.candidate_profiles import (
+    CandidateExit,
+    CandidateProfile,
+    build_candidate_profiles,
+    find_removed_candidates,
+)
+from api.services.queries.case_summaries import load_summaries_for_today
+from api.services.queries.signer_briefings import find_next_number, list_decision_warnings, load_briefings
+from api.services.texts.briefing_text import format_unusual_fact
+from api.services.visibility import check_visible, get_visible_ballot, get_visible_decision, get_visible_sitting
+from api.web.act_warnings import WarningsDep
+from api.web.auth.authentication import SignedIn, get_request_language
+from api.web.container import AppContainer, Container
+from api.web.openapi_responses import describe
+from api.web.route_classes import JsonRoute
+from suyton.domain import errors
+from suyton.domain.ballot.ballot import Candidate
+from suyton.domain.ballot.paper_count import find_pending_count
+from suyton.domain.decision.corrections import describe_correction
+from suyton.domain.decision.procedure import DecisionStage
+from suyton.domain.decision.signer_briefing import Briefing, RecipientBriefing, list_facts_for_voters
+from suyton.wording import Language, Wording
+
+router = APIRouter(route_class=JsonRoute)
+
+
+@router.get(
+    "/decisions/{decision_id}/briefing",
+    name="briefing",
+    tags=["decisions"],
+    summary="What to know before signing or issuing",
+    responses=describe(summary_examples.DECISION_BRIEFING, errors.Unknown),
+)
+def get_decision_briefing(
+    decision_id: str, request: Request, caller: SignedIn, visibility: CallerVisibility, container: AppContainer
+) -> DecisionBriefing:
+    """Get each recipient's words, votes and expected prize, and every warning. Only the central offices may read it.
+
+    Send its `revision` as `expected_revision` with a clearance, the signature or the issue. Words are in the language
+    of `Accept-Language`.
+    """
+    database = container.database
+    stored_decision = get_visible_decision(container.case_queries, visibility, decision_id)
+    check_visible(visibility.can_read_whole_province(stored_decision.province_id), "decision", decision_id)
+
+    decision = add_expected_names_and_prizes(container.paper_sources, stored_decision, caller.at)
+    reader = Reader(caller.actor, caller.at, visibility)
+    briefing = load_briefings(database, container.rulebooks, reader, [decision])[decision.id]
+    if decision.stage is DecisionStage.IN_SIGNING and decision.signer_id == caller.account.id:
+        database.read_drafts.record_briefing_read(caller.account.id, decision)
+
+    wording = container.wording
+    language = get_request_language(request)
+    decision_warnings = [
+        BriefingWarning(warning.code, None, wording.format_message(language, warning.message_key, **warning.facts))
+        for warning in list_decision_warnings(database, container.paper_sources, stored_decision, decision, caller.at)
+    ]
+    return DecisionBriefing(
+        id=decision.id,
+        revision=decision.revision,
+        stage=decision.stage,
+        kind=decision.kind,
+        title=decision.title,
+        award_id=decision.award_id,
+        award_name=wording.get_label(language, "award", decision.award_id),
+        amends=decision.refers_to_number or None,
+        reason=decision.explanation or None,
+        expected_total_vnd=decision.total_vnd,
+        fund=decision.fund or None,
+        next_number=find_next_number(container.paper_sources, decision, caller.at),
+        warnings=(*decision_warnings, *_list_recipient_warnings(wording, language, briefing)),
+        recipients=tuple(_build_recipient(wording, language, recipient) for recipient in briefing.recipients),
+        review_steps=decision.review.steps,
+    )
+
+
+def _list_recipient_warnings(wording: Wording, language: Language, briefing: Briefing) -> Iterator[BriefingWarning]:
+    for recipient_briefing in briefing.unusual_first:
+        nomination_id = recipient_briefing.recipient.nomination_id
+        for fact in recipient_briefing.unusual:
+            yield BriefingWarning(fact.kind.value, nomination_id, format_unusual_fact(wording, language, fact))
+
+
+def _build_recipient(wording: Wording, language: Language, briefing: RecipientBriefing) -> BriefingRecipient:
+    recipient = briefing.recipient
+    bloc_vote, council_vote = build_vote_summaries(wording, language, briefing.votes)
+    return BriefingRecipient(
+        nomination_id=recipient.nomination_id,
+        printed_line=str(recipient.line),
+        label=briefing.label,
+        corrected_to=describe_correction(recipient) or None,
+        citation=recipient.merit,
+        results=briefing.results,
+        expected_prize_vnd=recipient.prize_vnd,
+        bloc_vote=bloc_vote,
+        council_vote=council_vote,
+    )
+
+
+@router.get(
+    "/ballots/{ballot_id}/briefing",
+    name="briefing",
+    tags=["ballots"],
+    summary="What to know before voting",
+    responses=describe(summary_examples.VOTER_BRIEFING, errors.Unknown, errors.Unsettled),
+)
+def get_ballot_briefing(
+    ballot_id: str, request: Request, caller: SignedIn, visibility: CallerVisibility, container: AppContainer
+) -> VoterBriefing:
+    """Get each candidate's deed, results, score, bloc vote and warnings, as the ballot's page shows them."""
+    ballot = get_visible_ballot(container.case_queries, visibility, ballot_id).ballot
+    reader = Reader(caller.actor, caller.at, visibility)
+    exits_by_nomination_id = find_removed_candidates(container.case_queries, ballot.owner)
+    return _build_voter_briefing(container, reader, get_request_language(request), ballot.slate, exits_by_nomination_id)
+
+
+@router.get(
+    "/sittings/{sitting_id}/briefing",
+    name="briefing",
+    tags=["sittings"],
+    summary="What to know before giving an opinion",
+    responses=describe(summary_examples.VOTER_BRIEFING, errors.Unknown),
+)
+def get_sitting_briefing(
+    sitting_id: str,
+    request: Request,
+    caller: SignedIn,
+    visibility: CallerVisibility,
+    container: AppContainer,
+    act_warnings: WarningsDep,
+) -> VoterBriefing:
+    """Get each item's deed, results, score, bloc vote and warnings, as the sitting's pages show them."""
+    sitting = get_visible_sitting(container.case_queries, visibility, sitting_id)
+    reader = Reader(caller.actor, caller.at, visibility)
+    language = get_request_language(request)
+    briefing = _build_voter_briefing(container, reader, language, sitting.agenda, exits_by_nomination_id={})
+    if find_pending_count(sitting.paper_counts) is None:
+        return briefing
+
+    warnings = act_warnings.list_for_council_count(sitting.id)
+    return replace(briefing, warnings=tuple(BriefingWarning(warning.code, None, warning.text) for warning in warnings))
+
+
+def _build_voter_briefing(
+    container: Container,
+    reader: Reader,
+    language: Language,
+    candidates: Sequence[Candidate],
+    exits_by_nomination_id: Mapping[str, CandidateExit],
+) -> VoterBriefing:
+    queries = container.case_queries
+    cases = queries.find_nominations_by_id(candidate.nomination_id for candidate in candidates).values()
+    summaries_by_case_id = load_summaries_for_today(container.database, container.rulebooks, reader, cases)
+    profiles_by_case_id = build_candidate_profiles(queries, cases, summaries_by_case_id)
+
+    briefing_candidates = []
+    for candidate in candidates:
+        if profile := profiles_by_case_id.get(
+            candidate.nomination_id
+        ):  # a count from paper may name a unit without a dossier
+            removal_text = _format_removal(
+                container.wording, language, exits_by_nomination_id.get(candidate.nomination_id)
+            )
+            briefing_candidates.append(_build_candidate(container.wording, language, profile, removal_text))
+    return VoterBriefing(tuple(briefing_candidates))
+
+
+def _format_removal(wording: Wording, language: Language, candidate_exit: CandidateExit | None) -> str | None:
+    if candidate_exit is None:
+        return None
+    if candidate_exit.is_displaced:
+        return wording.format_message(language, "page.ballot.displaced")
+    return wording.get_label(language, "aside", candidate_exit.way)
+
+
+def _build_candidate(
+    wording: Wording, language: Language, profile: CandidateProfile, removal_text: str | None
+) -> BriefingCandidate:
+    summary = profile.summary
+    bloc_vote, _council_vote = build_vote_summaries(wording, language, summary.votes)
+    warnings = [
+        BriefingWarning(fact.kind.value, summary.nomination_id, format_unusual_fact(wording, language, fact))
+        for fact in list_facts_for_voters(summary)
+    ]
+    return BriefingCandidate(
+        nomination_id=summary.nomination_id,
+        nominee=profile.name + profile.distinction,
+        affiliation=profile.details,
+        award_id=summary.award_id,
+        award_name=wording.get_label(language, "award", summary.award_id),
+        state_order=profile.state_order or None,
+        achievement=profile.deed.achievement,
+        year=profile.deed.year,
+        is_school_year=profile.deed.is_school_year,
+        citation=summary.merit if profile.has_own_citation else None,
+        results=summary.results,
+        score=profile.score,
+        rank=profile.place or None,
+        bloc_vote=bloc_vote,
+        warnings=tuple(warnings),
+        removal=removal_text,
+    )

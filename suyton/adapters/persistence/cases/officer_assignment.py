@@ -1,0 +1,103 @@
+"""Stores which officer works on a dossier, with its audit entry and notices in one transaction."""
+
+from collections.abc import Collection, Iterator
+from datetime import datetime
+
+from sqlalchemy import delete, select
+from sqlalchemy.orm import Session
+
+from suyton.adapters.persistence.audit.log import (
+    NO_FILTER_KEYS,
+    append_audit_entry,
+    find_receipt_by_key,
+    insert_notices,
+    lock_audit_chain,
+)
+from suyton.adapters.persistence.queries.officer_filters import (
+    build_serving_officer_filter,
+    select_assigned_nomination_ids,
+)
+from suyton.adapters.persistence.tables.cases import CaseworkRow
+from suyton.adapters.persistence.tables.organisation import AccountRow, AppointmentRow
+from suyton.adapters.persistence.transactions import Queries
+from suyton.domain.audit import Entry, Receipt
+from suyton.domain.nomination import officer_assignment
+from suyton.domain.nomination.officer_assignment import CaseOfficer
+from suyton.domain.nomination.state import Nomination
+from suyton.domain.procedure import Act
+from suyton.domain.roles_and_permissions import Actor, Role
+from suyton.ports import Notice
+
+
+class Casework(Queries):
+    """Stores which officer of the standing body is assigned to each dossier."""
+
+    def find_officers(self, nomination_ids: Collection[str], at: datetime) -> dict[str, CaseOfficer]:
+        """Map these nominations to their officers; unassigned ones are left out."""
+        with self._transactions.open_read_session() as session:
+            return _read_officers(session, nomination_ids, at)
+
+    def list_officer_ids(self, standing_body_ids: Collection[str], at: datetime) -> tuple[str, ...]:
+        """List the accounts that serve in these standing bodies."""
+        query = select(AppointmentRow.account_id).where(AppointmentRow.scope_id.in_(standing_body_ids))
+        return self._list_values(query.where(*build_serving_officer_filter(at)).distinct())
+
+    def set_officer(self, case: Nomination, officer: Actor | None, expected_officer_id: str, act: Act) -> Receipt:
+        """Give the dossier to an officer, or to nobody. A repeated idempotency key gets the same receipt."""
+        chain = officer_assignment.build_casework_chain(case.id)
+        tag = officer_assignment.ASSIGNED_TAG if officer else officer_assignment.RELEASED_TAG
+        with self._transactions.open_write_session() as session:
+            head = lock_audit_chain(session, chain)
+            if receipt := find_receipt_by_key(session, chain, tag, act):
+                return receipt
+
+            current_officer = _read_officers(session, [case.id], act.at).get(case.id)
+            entry = officer_assignment.build_casework_entry(case, current_officer, officer, expected_officer_id, act)
+            session.execute(delete(CaseworkRow).filter_by(id=case.id))
+            if officer:
+                # After a merger of provinces, the officer's own standing body (listed first) is not the case's.
+                standing_body_id = officer.scopes(Role.STANDING_OFFICER, act.at)[0]
+                session.add(
+                    CaseworkRow(id=case.id, officer_id=officer.account_id, office_id=standing_body_id, since=act.at)
+                )
+
+            insert_notices(session, build_casework_notices(case, entry))
+            return append_audit_entry(session, head, entry, NO_FILTER_KEYS)
+
+
+def _read_officers(session: Session, nomination_ids: Collection[str], at: datetime) -> dict[str, CaseOfficer]:
+    query = select_assigned_nomination_ids(at).where(CaseworkRow.id.in_(nomination_ids))
+    accounts_query = query.join(AccountRow, AccountRow.id == CaseworkRow.officer_id)
+    rows = session.execute(accounts_query.add_columns(AccountRow.id, AccountRow.name, CaseworkRow.since)).all()
+    if not rows:
+        return {}
+
+    substitutes_query = select(AppointmentRow.in_place_of, AppointmentRow.account_id).where(
+        AppointmentRow.in_place_of != ""
+    )
+    substitutions = session.execute(substitutes_query.where(*build_serving_officer_filter(at))).all()
+    officers_by_nomination_id = {}
+    for nomination_id, officer_id, name, assigned_at in rows:
+        substitute_ids = tuple(account_id for absent_id, account_id in substitutions if absent_id == officer_id)
+        officers_by_nomination_id[nomination_id] = CaseOfficer(officer_id, name, assigned_at, substitute_ids)
+    return officers_by_nomination_id
+
+
+def build_casework_notices(case: Nomination, entry: Entry) -> Iterator[Notice]:
+    """Yield notices to whoever gets the dossier and whoever loses it, unless they did it themselves."""
+    new_officer_id = entry.facts.get("officer")
+    old_officer_id = entry.facts.get("officer_before")
+    params = {"by": entry.account_name, "unit": case.title, "award": case.award_id}
+    for code, account_id in (("dossier_given", new_officer_id), ("dossier_taken_away", old_officer_id)):
+        if account_id and account_id != entry.account_id and new_officer_id != old_officer_id:
+            key = f"{entry.chain}:{entry.key}:{code}"
+            yield Notice(
+                key=key,
+                role=Role.STANDING_OFFICER,
+                scope_id=entry.scope_id,
+                subject=case.chain,
+                code=code,
+                at=entry.at,
+                account_id=account_id,
+                facts=params,
+            )

@@ -1,0 +1,176 @@
+"""Golden-book numbers: one series for each province and year, one number for each certificate."""
+
+from collections.abc import Iterator, Sequence
+from dataclasses import asdict, replace
+from datetime import date
+from itertools import count, islice
+
+from sqlalchemy import delete, insert, or_, select, update
+from sqlalchemy.orm import Session
+
+from suyton.adapters.persistence.decisions.lost_decision_numbers import take_reserved_golden_numbers
+from suyton.adapters.persistence.decisions.number_series import NumberSeries, read_last_number_of_series
+from suyton.adapters.persistence.inserts import insert_if_absent
+from suyton.adapters.persistence.tables.cases import DecisionNumberRow, DecisionRow, NumberGivenRow
+from suyton.domain.decision.issuing import get_decision_date
+from suyton.domain.decision.procedure import DecisionStage
+from suyton.domain.decision.state import GOLDEN_BOOK_SERIES, Decision, DecisionKind, format_decision_number
+from suyton.domain.errors import DomainError, NumberTaken
+from suyton.domain.procedure import Step
+
+
+def assign_or_free_golden_numbers(session: Session, step: Step[Decision], before: Decision | None) -> Step[Decision]:
+    """Assign or free golden-book numbers when a decision gains or loses its number.
+
+    A decision that is dated into another year moves to that year's series. Return the step with the
+    numbers that were given.
+
+    Raises:
+        NumberTaken: the first number that the clerk typed belongs to another certificate.
+    """
+    decision = step.state
+    old_series = _find_golden_book_series(before)
+    new_series = _find_golden_book_series(decision)
+    if old_series == new_series:
+        return step
+    if before is not None and old_series is not None:
+        _release_golden_numbers(session, old_series, before)
+    if new_series is None:
+        return step
+
+    last_number = _lock_number_series(session, new_series)
+    is_newly_numbered = old_series is None
+    reserved_numbers = take_reserved_golden_numbers(session, decision, new_series.year) if is_newly_numbered else []
+    if is_newly_numbered:
+        numbers = reserved_numbers or _choose_golden_numbers(session, new_series, decision, last_number)
+    else:
+        numbers = _choose_numbers_in_other_year(session, new_series, decision, last_number)
+
+    # A hand-signed decision, or one lost in a restore, is often entered late, and must not move the series back.
+    if decision.is_on_paper or reserved_numbers:
+        _set_last_number(session, new_series, max(last_number, numbers[-1]))
+    else:
+        _set_last_number(session, new_series, numbers[-1])
+
+    numbers_by_case_id = dict(
+        zip((recipient.nomination_id for recipient in decision.current_recipients), numbers, strict=True)
+    )
+    rows = [
+        {**asdict(new_series), "number": number, "decision_id": _join_decision_nomination_ids(decision, nomination_id)}
+        for nomination_id, number in numbers_by_case_id.items()
+    ]
+    session.execute(insert(NumberGivenRow), rows)
+
+    recipients = tuple(
+        replace(recipient, golden_number=numbers_by_case_id.get(recipient.nomination_id, 0))
+        for recipient in decision.recipients
+    )
+    number_range_text = " - ".join(map(str, dict.fromkeys((numbers[0], numbers[-1]))))
+    entry = replace(step.entry, facts={**step.entry.facts, "golden_number": number_range_text})
+    return Step(replace(decision, recipients=recipients), entry)
+
+
+def peek_next_golden_number(session: Session, series: NumberSeries) -> int:
+    last_number = read_last_number_of_series(session, series)
+    return next(
+        _iter_free_numbers(session, series, _find_last_number_including_legacy(session, series, last_number) + 1)
+    )
+
+
+def _find_golden_book_series(decision: Decision | None) -> NumberSeries | None:
+    if decision is None or decision.kind is not DecisionKind.GRANT or not decision.stage.has_number:
+        return None
+    return NumberSeries(decision.province_id, get_decision_date(decision).year, GOLDEN_BOOK_SERIES)
+
+
+def _join_decision_nomination_ids(decision: Decision, nomination_id: str) -> str:
+    return f"{decision.id}:{nomination_id}"
+
+
+def _choose_golden_numbers(
+    session: Session, series: NumberSeries, decision: Decision, last_number: int
+) -> Sequence[int]:
+    """Choose golden-book numbers, starting at the number that the clerk typed, or else after ``last_number``."""
+    typed_number = decision.current_recipients[0].golden_number
+    recipient_count = decision.names
+    numbers = [*islice(_iter_free_numbers(session, series, typed_number or last_number + 1), recipient_count)]
+    if typed_number and numbers[0] != typed_number:
+        error: DomainError = NumberTaken(number=format_decision_number(typed_number, series.symbol))
+        error.concerns = ("golden_number",)
+        raise error
+    return numbers
+
+
+def _choose_numbers_in_other_year(
+    session: Session, series: NumberSeries, decision: Decision, last_number: int
+) -> Sequence[int]:
+    """Reuse the certificates' old numbers if all are free and above ``last_number``; otherwise take the next free ones."""
+    old_numbers = [
+        recipient.golden_number or position for position, recipient in enumerate(decision.current_recipients, 1)
+    ]
+    if min(old_numbers) > last_number and not _list_taken_numbers(session, series, last_number + 1).intersection(
+        old_numbers
+    ):
+        return old_numbers
+    recipient_count = decision.names
+    return [*islice(_iter_free_numbers(session, series, last_number + 1), recipient_count)]
+
+
+def _iter_free_numbers(session: Session, series: NumberSeries, first_number: int) -> Iterator[int]:
+    taken_numbers = _list_taken_numbers(session, series, first_number)
+    return (number for number in count(first_number) if number not in taken_numbers)
+
+
+def _list_taken_numbers(session: Session, series: NumberSeries, first_number: int) -> set[int]:
+    query = select(NumberGivenRow.number).filter_by(**asdict(series))
+    return {*session.scalars(query.where(NumberGivenRow.number >= first_number))}
+
+
+def _lock_number_series(session: Session, series: NumberSeries) -> int:
+    """Lock the series until the transaction ends, and return its last number."""
+    insert_if_absent(session, DecisionNumberRow, **asdict(series), last=0)
+    no_op_update = update(DecisionNumberRow).filter_by(**asdict(series))
+    no_op_update = no_op_update.values(last=DecisionNumberRow.last)
+    last_number = session.execute(no_op_update.returning(DecisionNumberRow.last)).scalar_one()
+    return _find_last_number_including_legacy(session, series, last_number)
+
+
+def _find_last_number_including_legacy(session: Session, series: NumberSeries, last_number: int) -> int:
+    """Return ``last_number``, or the highest golden-book number that an earlier version used without storing it.
+
+    Earlier versions stored no number unless the clerk typed one, and such a decision's certificates count from 1.
+    A grant's ``names`` is its number of recipients.
+    """
+    table = DecisionRow
+    is_in_year = table.dated_on.between(date(series.year, 1, 1), date(series.year, 12, 31))
+    longer_grants_query = select(table.state).where(
+        table.province_id == series.province_id,
+        table.kind == DecisionKind.GRANT,
+        table.stage.in_([stage for stage in DecisionStage if stage.has_number]),
+        or_(is_in_year, table.dated_on.is_(None)),
+        table.names > last_number,
+    )
+    unnumbered_grants = (
+        grant for grant in session.scalars(longer_grants_query) if not grant.current_recipients[0].golden_number
+    )
+    return max(
+        (grant.names for grant in unnumbered_grants if _find_golden_book_series(grant) == series), default=last_number
+    )
+
+
+def _release_golden_numbers(session: Session, series: NumberSeries, decision: Decision) -> None:
+    """Free a decision's numbers, and rewind the series if they were the last ones assigned."""
+    numbers = [recipient.golden_number for recipient in decision.current_recipients if recipient.golden_number]
+    last_number = _lock_number_series(session, series)
+
+    # Earlier versions entered a number under the nomination's id alone.
+    case_ids = [recipient.nomination_id for recipient in decision.current_recipients]
+    holder_ids = [*case_ids, *(_join_decision_nomination_ids(decision, case_id) for case_id in case_ids)]
+    belongs_to_decision = NumberGivenRow.number.in_(numbers) & NumberGivenRow.decision_id.in_(holder_ids)
+    session.execute(delete(NumberGivenRow).filter_by(**asdict(series)).where(belongs_to_decision))
+    if last_number in numbers:
+        _set_last_number(session, series, min(numbers) - 1)
+
+
+def _set_last_number(session: Session, series: NumberSeries, last_number: int) -> None:
+    session.execute(update(DecisionNumberRow).filter_by(**asdict(series)).values(last=last_number))

@@ -1,0 +1,149 @@
+"""Queries on the progress of cases in the database, for comparison with Temporal."""
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+
+from sqlalchemy import ColumnElement, bindparam, exists, func, select
+from sqlalchemy.orm import Session
+
+from suyton.adapters.persistence.queries.nomination_update_progress import (
+    ListCase,
+    load_round_sitting_or_decision,
+    read_placing_progress,
+)
+from suyton.adapters.persistence.tables.ballots import BallotRow, RollRow
+from suyton.adapters.persistence.tables.base import DeadlineDateTime
+from suyton.adapters.persistence.tables.cases import CaseRow, DecisionRow, NominationRow, RoundRow, SittingRow
+from suyton.adapters.persistence.transactions import Queries
+from suyton.domain.ballot.ballot import BallotStage
+from suyton.domain.case_references import parse_chain
+from suyton.domain.decision.state import Decision
+from suyton.domain.round.procedure import RoundStage
+from suyton.domain.sitting import agenda_items, vote_entitlement
+from suyton.domain.sitting.procedure import SittingStage
+from suyton.domain.sitting.state import Sitting
+
+_TABLES_BY_TYPE: Mapping[str, type[CaseRow]] = {
+    "nomination": NominationRow,
+    "round": RoundRow,
+    "sitting": SittingRow,
+    "decision": DecisionRow,
+}
+
+_IS_VOTER_AWAITED = exists().where(RollRow.ballot_id == bindparam("ballot"), ~RollRow.has_voted)
+_FIND_OWNER_IF_ALL_VOTED = select(BallotRow.owner).where(BallotRow.id == bindparam("ballot"), ~_IS_VOTER_AWAITED)
+_FIND_BOX = select(BallotRow.stage, _IS_VOTER_AWAITED).where(BallotRow.id == bindparam("ballot"))
+
+
+# A closed nomination's only deadline is that of an open complaint.
+_AWAITS_ANSWER = NominationRow.is_closed & (NominationRow.due_at < DeadlineDateTime.never)
+_OPEN_CASE_CONDITIONS: Sequence[tuple[str, type[CaseRow], ColumnElement[bool]]] = (
+    *((case_type, row, ~row.is_closed) for case_type, row in _TABLES_BY_TYPE.items()),
+    ("nomination", NominationRow, _AWAITS_ANSWER),
+)
+"""The cases that need a workflow. Each condition has an index."""
+
+
+@dataclass(frozen=True)
+class StoredProgress:
+    revision: int
+    is_closed: bool
+    """Whether the case needs no workflow."""
+
+
+NOT_STORED = StoredProgress(revision=0, is_closed=True)
+
+
+class ProgressQueries(Queries):
+    """Reads cases' revisions, open state and ballots due to be counted, for comparison with their workflows."""
+
+    def get_revision_and_closed_flag(self, chain: str) -> StoredProgress:
+        """Return the progress of a case, or NOT_STORED if there is no such case."""
+        case_type, case_id = parse_chain(chain)
+        table = _TABLES_BY_TYPE.get(case_type)
+        if table is None:
+            return NOT_STORED
+        is_over = table.is_closed & ~_AWAITS_ANSWER if table is NominationRow else table.is_closed
+        with self._transactions.open_read_session() as session:
+            row = session.execute(select(table.revision, is_over).where(table.id == case_id)).one_or_none()
+        return NOT_STORED if row is None else StoredProgress(*row)
+
+    def list_open_case_chains(self) -> tuple[str, ...]:
+        with self._transactions.open_read_session() as session:
+            return tuple(
+                f"{case_type}:{case_id}"
+                for case_type, table, is_open in _OPEN_CASE_CONDITIONS
+                for case_id in sorted(session.scalars(select(table.id).where(is_open)))
+            )
+
+    def count_open_cases(self) -> int:
+        count_queries = (
+            select(func.count()).select_from(table).where(is_open) for _, table, is_open in _OPEN_CASE_CONDITIONS
+        )
+        return sum(self._list_values(query)[0] for query in count_queries)
+
+    def map_open_case_stages(self) -> dict[str, str]:
+        """Return the stage of each open case, by its chain."""
+        return {
+            f"{case_type}:{case_id}": stage
+            for case_type, table, is_open in _OPEN_CASE_CONDITIONS
+            for case_id, stage in self._fetch_rows(select(table.id, table.state["stage"].as_string()).where(is_open))
+        }
+
+    def list_voting_chains(self) -> tuple[str, ...]:
+        """List the rounds and sittings whose vote is open, or is being counted."""
+        voting_stages = ("round:", RoundRow, RoundStage.BALLOTING), ("sitting:", SittingRow, SittingStage.VOTING)
+        return tuple(
+            chain
+            for chain_prefix, table, voting_stage in voting_stages
+            for chain in self._list_values(
+                select(chain_prefix + table.id).where(
+                    ~table.is_closed, table.state["stage"].as_string() == voting_stage.value
+                )
+            )
+        )
+
+    def is_count_due(self, chain: str) -> bool:
+        """Return whether the case has a ballot that is ready for its workflow to count."""
+        with self._transactions.open_read_session() as session:
+            case = load_round_sitting_or_decision(session, chain)
+            return case is not None and _is_count_due(session, case)
+
+    def count_pending_effects(self, chain: str) -> int:
+        """Count the automatic acts still pending for a round, sitting or decision.
+
+        These are a ballot count that is due, and the updates of its nominations, unless there are many of those.
+        """
+        with self._transactions.open_read_session() as session:
+            case = load_round_sitting_or_decision(session, chain)
+            return _count_pending_effects(session, case) if case else 0
+
+    def count_pending_effects_of_votes(self, ballot_id: str) -> int:
+        """Count the pending automatic acts of a ballot's round or sitting; return 0 until everyone has voted."""
+        owner_rows = self._fetch_rows(_FIND_OWNER_IF_ALL_VOTED, ballot=ballot_id)
+        return sum(self.count_pending_effects(chain) for (chain,) in owner_rows)
+
+
+def _count_pending_effects(session: Session, case: ListCase) -> int:
+    progress = read_placing_progress(session, case)
+    if _is_count_due(session, case):
+        return 1 + progress.total  # the result goes to every nomination
+    return 0 if progress.is_long_list_pending else progress.total - progress.placed
+
+
+def _is_count_due(session: Session, case: ListCase) -> bool:
+    """Return whether the voting of a round or sitting is over, so that its votes should now be counted."""
+    if isinstance(case, Decision) or case.stage not in {RoundStage.BALLOTING, SittingStage.VOTING}:
+        return False
+
+    lacks_opinions = isinstance(case, Sitting) and bool(vote_entitlement.list_seats_owing_opinion(case))
+    if isinstance(case, Sitting) and agenda_items.is_between_item_votes(case):
+        # The previous item's ballot is closed, but the sitting may still await other items or written opinions.
+        return not (agenda_items.list_items_not_put_to_vote(case) or lacks_opinions)
+
+    ballot_stage, is_voter_awaited = session.execute(_FIND_BOX, {"ballot": case.ballot_id}).first() or (None, False)
+    if ballot_stage in {BallotStage.CLOSED, BallotStage.COUNTED, BallotStage.VOID}:
+        return True
+    # The ballot on a single agenda item does not wait for absent members' written opinions.
+    is_item_open = isinstance(case, Sitting) and agenda_items.find_open_item_vote(case) is not None
+    return not is_voter_awaited and (is_item_open or not lacks_opinions)

@@ -1,0 +1,145 @@
+"""Casework: which officer of the standing body works on a dossier.
+
+It divides the work and grants nothing: every officer may still act on every dossier. It has its own audit chain, so
+that taking a dossier neither outdates a colleague's open form nor blocks an undo.
+"""
+
+from dataclasses import dataclass
+from datetime import datetime
+from enum import StrEnum
+
+from suyton.domain import errors
+from suyton.domain.audit import Entry
+from suyton.domain.endpoint_declaration import Endpoint
+from suyton.domain.exception_kinds import USUAL
+from suyton.domain.nomination.state import Nomination
+from suyton.domain.nomination.tasks import list_open_tasks
+from suyton.domain.procedure import Act, Procedure, build_audit_entry, define_transition, drop_empty_values
+from suyton.domain.request import BaseRequest, Id
+from suyton.domain.roles_and_permissions import Actor, Role
+
+
+class CaseworkStage(StrEnum):
+    UNASSIGNED = "unassigned"
+    ASSIGNED = "assigned"
+
+
+class CaseworkAct(StrEnum):
+    ASSIGN = "assign_officer"
+    RELEASE = "release_officer"
+
+
+class OfficerFilter(StrEnum):
+    """`mine`: the caller's dossiers, and those of whoever they substitute for. `unassigned`: open, with no officer."""
+
+    MINE = "mine"
+    UNASSIGNED = "unassigned"
+
+
+_STANDING = (Role.STANDING_OFFICER,)
+ASSIGNED_TAG = "standing:casework:assigned"
+RELEASED_TAG = "standing:casework:released"
+
+PROCEDURE: Procedure[CaseworkAct, CaseworkStage] = Procedure(
+    "casework",
+    (
+        define_transition(
+            CaseworkAct.ASSIGN,
+            at=set(CaseworkStage),
+            to=CaseworkStage.ASSIGNED,
+            by=_STANDING,
+            tag=ASSIGNED_TAG,
+            undone_by=CaseworkAct.RELEASE,
+            departure=USUAL,
+        ),
+        define_transition(
+            CaseworkAct.RELEASE,
+            at={CaseworkStage.ASSIGNED},
+            to=CaseworkStage.UNASSIGNED,
+            by=_STANDING,
+            tag=RELEASED_TAG,
+            undone_by=CaseworkAct.ASSIGN,
+            departure=USUAL,
+        ),
+    ),
+)
+
+
+@dataclass(frozen=True)
+class CaseOfficer:
+    """The officer who works on a dossier."""
+
+    account_id: str
+    """The officer's account."""
+    name: str
+    """The officer's name."""
+    since: datetime
+    """When the officer took the dossier, or was given it."""
+    substitute_ids: tuple[str, ...] = ()
+    """The accounts of those who substitute for the officer now."""
+
+
+class OnCasework(BaseRequest):
+    instead_of: Id | None = None
+    """The account of the colleague who has the dossier now, if one does."""
+    procedure = PROCEDURE
+    id_parameter = "nomination_id"
+    refusals = [errors.DossierTaken]
+
+
+class AssignOfficer(OnCasework):
+    """An officer takes a dossier, or gives it to a colleague, who is notified. Every officer can still act on it."""
+
+    officer_id: Id | None = None
+    """The new officer's account; by default the caller's."""
+    endpoint = Endpoint("/officer", "Take a dossier, or give it to a colleague", schema="OfficerAssignment")
+    example = {"officer_id": "so-noi-vu"}
+    refusals = [errors.NotAColleague, errors.CaseNeedsNoOfficer]
+
+
+class ReleaseOfficer(OnCasework):
+    """An officer puts the dossier back among the unassigned ones."""
+
+    endpoint = Endpoint("/officer-release", "Leave a dossier unassigned", schema="OfficerRelease")
+    example = {"instead_of": "so-noi-vu"}
+    refusals = [errors.WrongStage]
+
+
+def build_casework_chain(nomination_id: str) -> str:
+    return f"casework:{nomination_id}"
+
+
+def needs_officer(case: Nomination) -> bool:
+    """Return whether the case is open or still has an open task, such as answering a complaint after it closed."""
+    return not case.is_closed or bool(list_open_tasks(case))
+
+
+def build_casework_entry(
+    case: Nomination, current_officer: CaseOfficer | None, new_officer: Actor | None, replaced_officer_id: str, act: Act
+) -> Entry:
+    """Check that the dossier may pass to the new officer, or to nobody, and build the audit entry.
+
+    To take a dossier from a colleague, the actor must name that colleague in ``replaced_officer_id``. So if two
+    officers take a dossier at the same time, the second gets DossierTaken.
+    """
+    stage_before = CaseworkStage.ASSIGNED if current_officer else CaseworkStage.UNASSIGNED
+    casework_act = CaseworkAct.ASSIGN if new_officer else CaseworkAct.RELEASE
+    permission = PROCEDURE.permit(
+        casework_act, stage_before, act.actor, {Role.STANDING_OFFICER: case.standing_body_id}, act.at
+    )
+
+    if new_officer and not needs_officer(case):
+        raise errors.CaseNeedsNoOfficer()
+    if new_officer and not new_officer.holds(Role.STANDING_OFFICER, case.standing_body_id, act.at):
+        raise errors.NotAColleague()
+    if current_officer and current_officer.account_id not in {act.actor.account_id, replaced_officer_id}:
+        raise errors.DossierTaken(name=current_officer.name, account=current_officer.account_id)
+
+    details = {
+        "officer": new_officer.account_id if new_officer else "",
+        "officer_before": current_officer.account_id if current_officer else "",
+    }
+    stage_after = CaseworkStage.ASSIGNED if new_officer else CaseworkStage.UNASSIGNED
+    return build_audit_entry(
+        permission, act, build_casework_chain(case.id), stage_before, stage_after, drop_empty_values(details)
+    )
