@@ -29,13 +29,13 @@ class LedBlocs:
 
     next_steps: list[tuple[BlocRound, RoundLink | None]]
     notes_by_round_id: dict[str, str]
-    unopened: list[tuple[str, int, RoundAct]]
+    years_without_round: list[tuple[str, int, RoundAct]]
     """The bloc's id, the year and the opening act of each year that has no round."""
 
     @property
     def starts_with_button(self) -> bool:
         """Whether the first round has a next step, or a year has to be opened."""
-        return any(step for _, step in self.next_steps[:1]) or bool(self.unopened)
+        return any(step for _, step in self.next_steps[:1]) or bool(self.years_without_round)
 
 
 def load_led_blocs(ctx: PageContext, own_rounds: Sequence[BlocRound]) -> LedBlocs:
@@ -44,7 +44,7 @@ def load_led_blocs(ctx: PageContext, own_rounds: Sequence[BlocRound]) -> LedBloc
     return LedBlocs(
         next_steps=[(round_, find_next_step(ctx, round_)) for round_ in led_rounds],
         notes_by_round_id={round_.id: describe_missing_scores(ctx, round_) for round_ in led_rounds},
-        unopened=[(bloc_id, year, _choose_opening_act(ctx, year)) for bloc_id, year in unopened_years],
+        years_without_round=[(bloc_id, year, _choose_opening_act(ctx, year)) for bloc_id, year in unopened_years],
     )
 
 

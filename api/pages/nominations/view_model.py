@@ -120,17 +120,17 @@ class NominationView:
         return load_case_history(ctx.container.database, ctx.visibility, self.nomination, self.rulebook, until)
 
     @cached_property
-    def history_topics_by_hash(self) -> dict[str, str]:
+    def fact_or_officer_by_hash(self) -> dict[str, str]:
         """Map each history entry's hash to a description of the fact, or the name of the officer, that it is about."""
         facts_by_id = self.history.facts_by_id
         names_by_account_id = self._ctx.name_lookup.names_by_account_id
-        topics_by_hash = {}
+        fact_or_officer_by_hash = {}
         for sealed_entry in self.history.entries:
             if fact := facts_by_id.get(sealed_entry.entry.facts.get("fact", "")):
-                topics_by_hash[sealed_entry.hash] = describe_fact(self._ctx, fact)
+                fact_or_officer_by_hash[sealed_entry.hash] = describe_fact(self._ctx, fact)
             elif officer_id := sealed_entry.entry.facts.get("officer"):
-                topics_by_hash[sealed_entry.hash] = names_by_account_id[officer_id]
-        return topics_by_hash
+                fact_or_officer_by_hash[sealed_entry.hash] = names_by_account_id[officer_id]
+        return fact_or_officer_by_hash
 
     @cached_property
     def earlier_attempt(self) -> Nomination | None:

@@ -22,7 +22,7 @@ class AwardTarget:
 class UnitTargets:
     unit_id: str
     registration: Registration | None
-    targets: tuple[AwardTarget, ...]
+    awards: tuple[AwardTarget, ...]
 
 
 def list_unit_award_targets(
