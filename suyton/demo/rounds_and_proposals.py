@@ -30,14 +30,14 @@ def open_round_with_cross_checks(staff: Staff, bloc_id: str) -> list[str]:
     neighbour_pairs = zip(member_ids, [*member_ids[1:], member_ids[0]], strict=True)
     checks = [{"unit_id": unit_id, "by_unit_id": checker_id} for unit_id, checker_id in neighbour_pairs]
     staff.perform_act_once(
-        leader_login, f"/rounds/{staff.year}.{bloc_id}/checks", subject_key="", body={"checks": checks}
+        leader_login, f"/rounds/{staff.year}.{bloc_id}/checks", idempotency_suffix="", body={"checks": checks}
     )
     return list(member_ids)
 
 
 def _get_or_rotate_bloc_leaders(staff: Staff, bloc_id: str) -> Json:
     """Return the year's members and leaders, rotating the leaders if it has none yet."""
-    bloc_year: Json = {}
+    bloc_year: Json = {}  # after the loop, the last year listed
     for bloc_year in staff.player.fetch_json(staff.standing_officer_login, f"/blocs/{bloc_id}")["years"]:
         if bloc_year["year"] == staff.year:
             return bloc_year
@@ -45,7 +45,10 @@ def _get_or_rotate_bloc_leaders(staff: Staff, bloc_id: str) -> Json:
     other_unit_ids = [unit_id for unit_id in bloc_year["member_unit_ids"] if unit_id != bloc_year["deputy_unit_id"]]
     leaders = {"leader_unit_id": bloc_year["deputy_unit_id"], "deputy_unit_id": other_unit_ids[-1]}
     staff.perform_act_once(
-        staff.standing_officer_login, f"/blocs/{bloc_id}/years/{staff.year}/leaders", subject_key="", body=leaders
+        staff.standing_officer_login,
+        f"/blocs/{bloc_id}/years/{staff.year}/leaders",
+        idempotency_suffix="",
+        body=leaders,
     )
     return bloc_year | leaders
 

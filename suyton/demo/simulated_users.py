@@ -56,10 +56,13 @@ class Staff:
         step = f"{self._run_id}:{next(self._numbers)}"
         return self._remember_case_id_from_receipt(self.player.perform_act(login, path, step, body or {}, message=""))
 
-    def perform_act_once(self, login: str, path: str, subject_key: str, body: Mapping[str, Any]) -> Json:
-        """Perform an act with an idempotency key that is the same in every run of this year."""
+    def perform_act_once(self, login: str, path: str, idempotency_suffix: str, body: Mapping[str, Any]) -> Json:
+        """Perform an act with an idempotency key that is the same in every run of this year.
+
+        The key is the path and the suffix, which may be empty if only one act is ever sent to that path.
+        """
         return self._remember_case_id_from_receipt(
-            self.player.perform_act(login, path, f"{path}:{subject_key}", body, message="")
+            self.player.perform_act(login, path, f"{path}:{idempotency_suffix}", body, message="")
         )
 
     def _remember_case_id_from_receipt(self, receipt: Json) -> Json:

@@ -65,7 +65,7 @@ def play_post_decision_events(staff: Staff) -> None:
             staff.perform_act_once(
                 staff.get_unit_officer_login(case["unit_id"]),
                 f"/nominations/{nomination_id}/complaint",
-                subject_key="",
+                idempotency_suffix="",
                 body=complaint,
             )
         elif case["stage"] != NominationStage.AWARDED or not case["decision_id"]:

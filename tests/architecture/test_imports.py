@@ -79,7 +79,7 @@ def test_only_the_tests_of_the_benchmarks_import_them():
 
 def test_only_the_web_modules_of_a_feature_import_the_web_layer():
     """All others are services, for which the contracts have no pattern."""
-    web = re.compile(r"(routes|pages|schemas|forms|preview_table|flow|queries|downloads|package)$")
+    web = re.compile(r"(routes|pages|schemas|forms|preview_layout|flow|queries|downloads|package)$")
     graph = grimp.build_graph("api", include_external_packages=True, cache_dir=None)
     services = [module for module in graph.find_descendants("api.features") if not web.search(module)]
     above = ("fastapi", "starlette", "api.web", "api.schemas", "api.pages", "api.routes")

@@ -41,6 +41,7 @@ class HistorySpreadsheet:
     ) -> None:
         self._ctx = ctx
         self._source = source
+        self._pasted_text_or_file = source.pasted or source.file or ""
         self._mapping = mapping
         self._province = ctx.acts.history_imports.get_importing_province(ctx.actor, ctx.now)
         self._complete_years = list_complete_years(complete_from, complete_to, ctx.today)
@@ -60,17 +61,18 @@ class HistorySpreadsheet:
         ctx = self._ctx
         database = self._ctx.database
         import_of_same_source = ctx.acts.history_imports.find_import_by_source(
-            self._province.id, self._source.pasted or self._source.file or ""
+            self._province.id, self._pasted_text_or_file
         )
         earlier_import = compare_with or import_of_same_source
-        corrections_by_owner_id = database.list_mappings.map_history_corrections(
+        # A spreadsheet's issuer is the unit that its letterhead names, or else the province.
+        corrections_by_issuer_id = database.list_mappings.map_history_corrections(
             self._province.id, compare_with.id if compare_with else ""
         )
         check = HistoryCheck(
             ctx=load_history_import_context(ctx, self._province),
             mapping=self._mapping,
             saved_mappings={
-                owner_id: SavedMapping(*corrections) for owner_id, corrections in corrections_by_owner_id.items()
+                issuer_id: SavedMapping(*corrections) for issuer_id, corrections in corrections_by_issuer_id.items()
             },
             complete_years=self._complete_years,
             row_filter=row_filter or RowFilter(),
@@ -98,6 +100,8 @@ class HistorySpreadsheet:
     ) -> Receipt:
         """Start the checked import, even if it adds nothing, and save the user's corrections for later imports.
 
+        The corrections are reused for spreadsheets of the same issuer: the unit in the letterhead, or the province.
+
         Raises:
             ListFaulty: the spreadsheet has errors or open questions.
             ListChanged: the import would do more or less than the preview with these ``previewed_hashes`` showed.
@@ -109,15 +113,14 @@ class HistorySpreadsheet:
         if previewed_hashes is not None and set(previewed_hashes) != set(preview.confirms):
             raise ListChanged()
 
-        source = self._source.pasted or self._source.file or ""
         receipt = await ctx.acts.history_imports.start_import(
-            ctx.actor, key, self.input_hash, source, checked_history.batches
+            ctx.actor, key, self.input_hash, self._pasted_text_or_file, checked_history.batches
         )
 
         if (corrections := checked_history.corrections) != SavedMapping():
             save_corrections = ctx.database.list_mappings.save_history_corrections
             import_id = receipt.id
             await run_in_threadpool(
-                save_corrections, import_id, checked_history.owner_id, corrections.columns, corrections.answers
+                save_corrections, import_id, checked_history.issuer_id, corrections.columns, corrections.answers
             )
         return receipt

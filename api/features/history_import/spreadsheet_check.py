@@ -65,7 +65,7 @@ class CheckedHistory:
     preview: ListPreview
     error_count: int
     batches: Sequence[bytes]
-    owner_id: str
+    issuer_id: str
     """The unit that the letterhead names, or else the province."""
     corrections: SavedMapping
 
@@ -84,8 +84,8 @@ def check_history_spreadsheet(
     begin_step(CheckStep.READING)
     try:
         pages = parse_worksheets_from_output(encoded_worksheets)
-        owner_id = _find_letterhead_unit(pages, history_format.units) or ctx.province.id
-        saved_mapping = check.saved_mappings.get(owner_id, SavedMapping())
+        issuer_id = _find_letterhead_unit(pages, history_format.units) or ctx.province.id
+        saved_mapping = check.saved_mappings.get(issuer_id, SavedMapping())
         spreadsheet = parse_worksheets(pages, spreadsheet.spreadsheet_format, check.mapping, saved_mapping)
         check_column_mapping(spreadsheet)
     except FileUnusable as error:
@@ -113,7 +113,7 @@ def check_history_spreadsheet(
         preview=preview,
         error_count=error_count,
         batches=batches,
-        owner_id=owner_id,
+        issuer_id=issuer_id,
         corrections=spreadsheet.collect_reusable_corrections(),
     )
 
@@ -129,7 +129,7 @@ def describe_unusable_spreadsheet(
         preview=build_spreadsheet_preview(check.ctx, spreadsheet, findings, check.row_filter),
         error_count=1,
         batches=(),
-        owner_id="",
+        issuer_id="",
         corrections=SavedMapping(),
     )
 

@@ -205,7 +205,7 @@ def build_staff_spreadsheet_format(ctx: ImportContext, mapping: SpreadsheetMappi
     return SpreadsheetFormat(
         columns,
         normalise_staff_row,
-        expand=split_row_by_role,
+        split_listed_values=split_row_by_role,
         recipient_details=("login",),
         is_unused=lambda texts_by_field, _: not (texts_by_field["name"] or texts_by_field["login"]),
         has_doubtful_name=lambda texts_by_field, _: has_several_names_or_remark(texts_by_field["name"], is_person=True),

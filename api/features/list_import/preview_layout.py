@@ -242,8 +242,10 @@ class _Layout:
         return headings
 
     def arrange_entries(self, row: RowPreview) -> Iterator[ShownEntry]:
+        """Yield the cells of each entry of a row, with the questions about its own texts."""
+        question_positions_per_entry = row.questions  # indexes into `self._questions`
         for values, positions, note, printed_line, printed_year in zip(
-            row.entries, row.questions, row.notes, row.printed_lines, row.printed_years, strict=True
+            row.entries, question_positions_per_entry, row.notes, row.printed_lines, row.printed_years, strict=True
         ):
             own_positions = [position for position in positions if self._is_about_own_text(self._questions[position])]
             positions_by_field = {self._questions[position].field: position for position in own_positions}

@@ -38,6 +38,7 @@ def attach_scan_and_print_version(
         version = choose_print_version(request.print_version, version_on_scan, prints)
         request = replace(request, print_version=version)
     else:
+        # A correction keeps the entry's version. This call only raises ScanOfOtherPrint if the scan shows another.
         choose_print_version(decision.print_version, version_on_scan, prints)
     return replace(request, scan=scan.document, photos=())
 

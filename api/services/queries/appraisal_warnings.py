@@ -148,11 +148,12 @@ class AppraisalWarnings:
         return f"{self._say('page.copies.title')} {copy.case.title}, {copy.case.year}: {likeness} ({copy.case.id})"
 
     def _warn_about_nominee(self, case: Nomination) -> Iterator[WarningShown]:
+        """Warn of the final check's findings, a move to another unit, namesakes' records and an earlier attempt."""
         for finding in load_appraisal_findings(self.database, self.reader, case):
             yield WarningShown(finding.code, self._say(f"finding.{finding.code}", **dict(finding.facts)))
 
-        moves = MoveWarnings(self.database, self.wording, self.language, self.reader.actor, self.reader.at)
-        yield from moves.list_warnings([case])
+        move_warnings = MoveWarnings(self.database, self.wording, self.language, self.reader.actor, self.reader.at)
+        yield from move_warnings.list_warnings([case])
 
         if namesakes := self.database.subject_records.list_nominee_namesakes(case):
             text = self._say("page.identity.possible_duplicates", count=len(namesakes))
@@ -164,13 +165,18 @@ class AppraisalWarnings:
             yield WarningShown("earlier_attempt", f"{self._say('page.nomination.earlier_attempt')} ({earlier_id})")
 
     def _list_exceeded_allowances(self, case: Nomination) -> Iterator[WarningShown]:
+        """Warn of each allowance that the nomination is over, or would be over if it took one of the places."""
         for status in list_case_allowances(self.database, self.reader.visibility, case):
             if not status.is_over:
                 continue
 
-            sentences = [self._say("allowance.over" if status.holds_place else "allowance.full")]
+            is_counted_already = status.holds_place
+            sentences = [self._say("allowance.over" if is_counted_already else "allowance.full")]
             if status.is_refused or status.needs_reason:
                 sentences.append(self._say("allowance.refused" if status.is_refused else "allowance.needs_reason"))
+
+            # `used` and `size` count places. `per` is the scope, such as a unit or a year, and `recipients` is the
+            # group of nominees that the allowance limits, if not all.
             allowance = status.allowance
             usage_text = self._say(
                 "allowance.used",

@@ -94,7 +94,8 @@ class LossDetector:
     async def _record_lost_receipts(self, receipts: Sequence[Receipt]) -> list[Receipt]:
         """Record the acts of those receipts that the database lacks, and return those receipts.
 
-        A receipt is proof by itself: Temporal never has a vote, and a failover may have taken its newest events too.
+        A receipt is proof by itself, even if Temporal does not know its act: a ballot paper is cast without a workflow,
+        and a failover may have lost Temporal's newest events too.
         """
         lost_receipts = await run_in_threadpool(
             lambda: [receipt for receipt in receipts if not self._lost_acts.is_stored(receipt)]

@@ -453,7 +453,12 @@ class _TableReader:
         remarks: Sequence[Remark],
         empty_entry: SpreadsheetEntry,
     ) -> Iterator[SpreadsheetEntry]:
-        """Yield the entries for each part of a row, unless the user's answer about a remark leaves the part out."""
+        """Yield the entries for each part of a row, unless the user's answer about a remark leaves the part out.
+
+        A part is one fact of the row, such as the award in one year's column; most rows have only one. If its texts
+        list several values, such as two roles, each gets an entry. An entry's `skippable_field` is the id of a field
+        whose text, if it is not understood, makes the preview suggest skipping that entry.
+        """
         for part in parts:
             cell_refs = {
                 field_id: self._format_cell_ref(column, row) for field_id, column in part.columns_by_field.items()
@@ -468,8 +473,8 @@ class _TableReader:
             blocking_remarks = [Remark(text, blocks_import=True) for text in part.blocking_texts]
             if not self._builder.ask_about_remarks([*remarks, *blocking_remarks], part_entry):
                 continue
-            for subpart in self._format.expand(texts_by_field | part.texts):
-                entry = replace(part_entry, skippable_field=subpart.skippable_field)
+            for single_value_part in self._format.split_listed_values(texts_by_field | part.texts):
+                entry = replace(part_entry, skippable_field=single_value_part.skippable_field)
                 yield from self._builder.build_entry_per_name(
-                    subpart.texts, part.guessed_fields | self._doubtful_fields, entry
+                    single_value_part.texts, part.guessed_fields | self._doubtful_fields, entry
                 )

@@ -171,8 +171,8 @@ class SpreadsheetFormat:
     """
     is_unused: Callable[[Mapping[str, str], Collection[str]], bool] | None = None
     """Returns whether a row was left unfilled, given its texts and the fields that have columns."""
-    expand: Callable[[dict[str, str]], Iterable[RowPart]] = lambda texts: [RowPart(texts)]
-    """Divides the texts of a row that names several into the texts of one entry each."""
+    split_listed_values: Callable[[dict[str, str]], Iterable[RowPart]] = lambda texts: [RowPart(texts)]
+    """Divides the texts of a row that lists several roles or units into the texts of one entry each."""
     has_doubtful_name: Callable[[Mapping[str, str], FindCode], bool] | None = None
     """Returns whether the user must confirm or retype the name in an entry's refined texts."""
     list_implied_texts: Callable[[Mapping[str, str]], Iterable[str]] | None = None
@@ -280,7 +280,7 @@ class SpreadsheetEntry:
     retyped_cell: str = ""
     """The name's cell, if the user typed the name instead."""
     skippable_field: str | None = None
-    """That of its `RowPart`."""
+    """If this field's text is not understood, the reader guesses that the entry is to be skipped."""
 
     def build_cell_error(self, field_id: str, message_key: str, **params: str) -> CellError:
         """Build an error for this row's cell in ``field_id``."""

@@ -245,11 +245,11 @@ class AwardReader:
             for awarding_body in map(self.classify_body, body_names)
             if awarding_body is not AwardingBody.UNNAMED
         ]
-        if family == "fighter" and self.classify_body(body_names[0]) in {
-            AwardingBody.GRASSROOTS,
-            AwardingBody.GOVERNMENT,
-        }:
-            named_bodies = named_bodies[:1]  # these titles are the same whoever gives them
+        # The first name is what follows the family's words. In “Chiến sĩ thi đua cơ sở” and “… toàn quốc” it says which
+        # title is meant, so a body named elsewhere, such as in a column of its own, is no contradiction.
+        decisive_levels = {AwardingBody.GRASSROOTS, AwardingBody.GOVERNMENT}
+        if family == "fighter" and self.classify_body(body_names[0]) in decisive_levels:
+            named_bodies = named_bodies[:1]
 
         if not named_bodies:
             return (

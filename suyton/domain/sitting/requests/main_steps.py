@@ -1,4 +1,4 @@
-"""The acts that move a sitting along until its vote opens: convene it, list its items and record who is present."""
+"""The acts that convene a sitting, list its items, record who is present, and correct that during the vote."""
 
 from collections.abc import Mapping
 from dataclasses import replace
@@ -234,6 +234,8 @@ class CorrectPresence(OnSitting):
         after = vote_entitlement.remove_scanned_opinions(after, *arrived_seats)
         for seat in arrived_seats:
             _check_no_opinion_on_open_items(after, seat)
+        # No new request sets this flag, so a correction ends an earlier release's rule that only the absent members are
+        # asked for written opinions, and only once.
         after = replace(after, asks_absent_only=self.asks_absent_only)
 
         arrived_names = (voter.name for voter in after.roll if voter not in case.roll)
