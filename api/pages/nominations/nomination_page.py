@@ -57,7 +57,7 @@ def build_nomination_tabs(case: NominationView, ctx: PageContext) -> Iterator[Ta
         badge = say("page.nomination.unclear", count=unclear_count) if unclear_count else ""
         yield Tab(f"{case_url}/eligibility", say("page.nomination.eligibility"), badge)
     if case.unit_score:
-        score = case.unit_score.final_score or case.unit_score.latest_score
+        score = case.unit_score.final_or_latest_score
         yield Tab(f"{case_url}/scores", say("page.nomination.scores"), ctx.format_number(score))
     if case.bloc_and_council_votes:
         vote_results = [vote.totals.result for vote in case.bloc_and_council_votes if vote.totals]

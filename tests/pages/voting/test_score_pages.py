@@ -5,6 +5,7 @@ the round `2024.vhxh` is being scored. The acts of ``recording_visitor`` are onl
 """
 
 from dataclasses import replace
+from decimal import Decimal
 from io import BytesIO
 
 import pytest
@@ -40,16 +41,38 @@ async def test_three_sheets_stand_side_by_side_with_reasons_and_evidence(visitor
     assert "58 → 57,5: Một chỉ tiêu chậm" in entry
 
 
-async def test_a_nomination_shows_its_units_points_by_criterion(visitor, populated):
+def _record_proposal(populated):
+    """Record a nomination of `UNIT_WITH_CHECKED_SHEET` in the round, and return it."""
     proposed = samples.build_proposal_step(UNIT_WITH_CHECKED_SHEET)
     case = replace(proposed.state, round_id=ROUND, bloc_id="noi-chinh")
     rules = populated.database.case_queries.get_round(ROUND)
     case = replace(case, pack_id=rules.pack_id, pack_sha256=rules.pack_sha256)
     populated.database.cases.record_nomination(replace(proposed, state=case))
+    return case
+
+
+async def test_a_nomination_shows_its_units_points_by_criterion(visitor, populated):
+    case = _record_proposal(populated)
     text = (await open_as(visitor, UNIT_WITH_CHECKED_SHEET, f"/nominations/{case.id}/scores")).text
     maximum = "60"
     cross_checked = "57,5"
     assert f"Một chỉ tiêu chậm {maximum} {FIRST_SELF_SCORE} {cross_checked}" in " ".join(text.split())
+
+
+async def test_a_final_score_of_zero_is_shown_and_not_the_cross_check(visitor, populated, monkeypatch):
+    case = _record_proposal(populated)
+    queries = populated.database.case_queries
+    round_ = queries.get_round(ROUND)
+    scores = tuple(replace(unit_score, final_score=Decimal(0)) for unit_score in round_.scores)
+    monkeypatch.setattr(type(queries), "get_round", lambda _self, _round_id: replace(round_, scores=scores))
+
+    round_page = await open_as(visitor, UNIT_WITH_CHECKED_SHEET, f"/rounds/{ROUND}")
+    nomination_page = await open_page(visitor, f"/nominations/{case.id}/history")
+
+    # 99 is the unit's own total, and 98,5 the total after the cross-check.
+    assert "Tự chấm 99 0" in round_page.words  # "Self-score 99", then the column of points
+    assert "Điểm 0" in nomination_page.words  # the tab "Scores"
+    assert "98,5" not in round_page.words
 
 
 async def test_the_round_says_which_award_needs_the_first_place_and_how_ties_are_ranked(visitor):
