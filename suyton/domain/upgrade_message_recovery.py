@@ -165,7 +165,7 @@ def list_unsent_withdrawals(
             )
         case Sitting(is_closed=False):
             listed_ids = {item.nomination_id for item in case.agenda} - {*case.withdrawn_ids}
-        case Decision(stage=DecisionStage.IN_SIGNING) if case.kind.takes_from_lists:
+        case Decision(stage=DecisionStage.IN_SIGNING) if case.kind.is_grant_or_forward:
             listed_ids = {recipient.nomination_id for recipient in case.current_recipients}
         case _:
             return

@@ -35,7 +35,7 @@ def show_merit_citation_form(decision_id: str, ctx: SignedIn) -> Response:
     return ctx.render_page(
         "decision/citations.html",
         decision=decision,
-        may_change=DecisionAct.WORD_MERIT in acts and decision.kind.takes_from_lists,
+        may_change=DecisionAct.WORD_MERIT in acts and decision.kind.is_grant_or_forward,
         labels_by_id=labels_by_id,
         search_text=query,
         matching_recipients=[

@@ -17,7 +17,7 @@ from suyton.papers.decision import format_cancellation_title
 def may_draft_again(ctx: PageContext, decision: Decision) -> bool:
     return (
         decision.stage is DecisionStage.SENT_BACK
-        and decision.kind.takes_from_lists
+        and decision.kind.is_grant_or_forward
         and _get_province_or_successor(ctx, decision) in list_provinces_user_may_draft_in(ctx)
     )
 

@@ -48,7 +48,7 @@ class SlateSection:
     rows: tuple[SlateRow, ...]
     award: AwardRule | None = None
     winner_quota: int | None = None
-    leading_places: int = 1
+    leading_rank_count: int = 1
     """How many of the top ranks count as leading the bloc."""
     trailing_unit_ids: Collection[str] = ()
     """While the bloc scores: the units whose scores so far would keep them off the ballot for this award."""
@@ -82,9 +82,11 @@ def group_candidates_by_award(
     for award in awards:
         if award.id in rows_by_award_id:
             quota = build_award_ballot_rule(round_, award).quota
-            leading_places = count_leading_places(round_, award)
-            trailing_unit_ids = _list_trailing_units(round_, award, leading_places)
-            sections.append(SlateSection(rows_by_award_id[award.id], award, quota, leading_places, trailing_unit_ids))
+            leading_rank_count = count_leading_places(round_, award)
+            trailing_unit_ids = _list_trailing_units(round_, award, leading_rank_count)
+            sections.append(
+                SlateSection(rows_by_award_id[award.id], award, quota, leading_rank_count, trailing_unit_ids)
+            )
 
     other_rows = tuple(row for row in rows if not is_on_ballot_paper(row))
     if other_rows:
@@ -92,14 +94,14 @@ def group_candidates_by_award(
     return sections
 
 
-def _list_trailing_units(round_: BlocRound, award: AwardRule, leading_places: int) -> list[str]:
+def _list_trailing_units(round_: BlocRound, award: AwardRule, leading_rank_count: int) -> list[str]:
     if round_.stage is not RoundStage.SCORING or award.candidates is not CandidateRule.TOP_SCORER:
         return []
     return [
         unit_score.unit_id
         for unit_score in round_.scores
         if score_table.compute_unit_ranks(list_rivals(round_, unit_score.unit_id)).get(unit_score.unit_id, 0)
-        > leading_places
+        > leading_rank_count
     ]
 
 

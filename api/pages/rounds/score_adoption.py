@@ -56,19 +56,19 @@ class UnitColumn:
     """The points that would be adopted, in table order."""
     total: Decimal | None
     """None if the unit has no points, or if a typed cell is invalid."""
-    is_raised: bool
+    is_above_voided_cross_check: bool
     """Whether it would be adopted above a cross-check that the unit has voided by raising its self-score."""
     errors: tuple[FormError, ...]
     earlier_reasons: Mapping[str, str]
     """The reasons of the adopted points, by criterion. A correction adds its own to them."""
 
     @property
-    def shown_hash(self) -> str:
+    def recorded_points_hash(self) -> str:
         return hash_canonical_json({code: str(points) for code, points in self.recorded_points.items()})[:12]
 
     @property
     def needs_reason(self) -> bool:
-        return self.is_raised or not self.typed_points.items() <= self.recorded_points.items()
+        return self.is_above_voided_cross_check or not self.typed_points.items() <= self.recorded_points.items()
 
     @property
     def final_sheet(self) -> FinalSheet:
@@ -108,7 +108,9 @@ def _read_column(form: Form, grid: ScoreGrid, unit_score: ScoreLine, is_correcti
         reason=reason,
         final_points=points,
         total=total,
-        is_raised=not is_correction and unit_score.is_raised_since_check and unit_score.is_above_check(total),
+        is_above_voided_cross_check=not is_correction
+        and unit_score.is_raised_since_check
+        and unit_score.is_above_check(total),
         errors=tuple(errors),
         earlier_reasons={cell.criterion.code: cell.final_entry.reason for cell in cells if cell.final_entry},
     )
@@ -349,7 +351,7 @@ def _find_changed_scores(
 ) -> Iterator[FormError]:
     """Yield an error if a unit's recorded points have changed since the page showed them."""
     # An adoption also adopts the cells that nobody typed into, so the user must have seen them. A correction does not.
-    current_hashes = {unit_id: column.shown_hash for unit_id, column in columns_by_unit_id.items()}
+    current_hashes = {unit_id: column.recorded_points_hash for unit_id, column in columns_by_unit_id.items()}
     changed_hashes = current_hashes.items() ^ form.get_fields_with_prefix(SHOWN_HASH_PREFIX).items()
     changed_unit_ids = {unit_id for unit_id, _ in changed_hashes}
     if changed_unit_ids and not is_correction:

@@ -77,7 +77,7 @@ EVIDENCE_PREFIX = "evidence:"
 
 @dataclass(frozen=True)
 class ParsedSheetFile:
-    lines: tuple[SheetLine, ...] = ()
+    entries: tuple[SheetLine, ...] = ()
     error_messages: tuple[str, ...] = ()
 
 
@@ -99,7 +99,7 @@ def render_score_sheet(
     own_unit_ids = list_own_member_units(ctx, round_)
     cells = build_score_grid(ctx, round_).list_unit_cells(unit_score)
     unsent_lines = (
-        parse_sheet_form(ctx, redisplayed_form.form, round_, unit_id).lines if redisplayed_form else sheet_file.lines
+        parse_sheet_form(ctx, redisplayed_form.form, round_, unit_id).lines if redisplayed_form else sheet_file.entries
     )
     next_unit_id = next(
         (other_id for other_id in _list_units_to_cross_check(round_, own_unit_ids) if other_id != unit_id), ""
@@ -110,8 +110,8 @@ def render_score_sheet(
         table=table,
         unit_score=unit_score,
         cells=cells,
-        initial_entries_by_code=_build_initial_sheet_lines(cells, sheet_file.lines),
-        stored_evidence=_list_stored_evidence(cells, sheet_file.lines, redisplayed_form),
+        initial_entries_by_code=_build_initial_sheet_lines(cells, sheet_file.entries),
+        stored_evidence=_list_stored_evidence(cells, sheet_file.entries, redisplayed_form),
         sheet_file=sheet_file,
         exemplar_evidence=_list_exemplar_evidence(ctx, round_, unit_id) if unit_id in own_unit_ids else (),
         unsent_total=_sum_sheet_points(table, unsent_lines) if unsent_lines else None,

@@ -239,7 +239,7 @@ class ListCaseBuilder:
         # Report errors in the list before errors about the signer.
         check_draft_nominations(draft, named_cases)
         case_rules = list_case_rules(self._rulebooks, named_cases.nominations)
-        if draft.kind.takes_from_lists:
+        if draft.kind.is_grant_or_forward:
             sitting_and_decision_rules.check_can_share_decision(case_rules)
 
         now = draft.stage_since

@@ -186,7 +186,7 @@ def _is_register_shared(sources: PaperSources, decision: Decision) -> bool:
 def _load_listed_cases(queries: CaseQueries, decisions: Iterable[Decision]) -> Mapping[str, Nomination]:
     nomination_ids: list[str] = []
     for decision in decisions:
-        if decision.kind.takes_from_lists:  # a correction or cancellation follows no vote
+        if decision.kind.is_grant_or_forward:  # a correction or cancellation follows no vote
             nomination_ids.extend(recipient.nomination_id for recipient in decision.current_recipients)
     return queries.find_nominations_by_id(nomination_ids)
 
@@ -203,7 +203,7 @@ def _name_drafts_as_of(
     named_decisions = []
     for decision in decisions:
         recipients = decision.recipients
-        if decision.stage is DecisionStage.IN_SIGNING and decision.kind.takes_from_lists:
+        if decision.stage is DecisionStage.IN_SIGNING and decision.kind.is_grant_or_forward:
             recipients = rename_recipients(recipients, cases_by_id, record_names, units, day)
         named_decisions.append(replace(decision, recipients=recipients))
     return named_decisions

@@ -37,7 +37,7 @@ def derive_signals(change: ListChange[Decision]) -> Iterator[Signals]:
         case DecisionAct.SEND_BACK | DecisionAct.RETURN | DecisionAct.TAKE_BACK:
             yield Signals(list_acts_on_send_back(decision))
         case DecisionAct.ISSUE | DecisionAct.ISSUE_ON_PAPER | DecisionAct.CORRECT_ENTRY:
-            changes_earlier_awards = not decision.kind.takes_from_lists
+            changes_earlier_awards = not decision.kind.is_grant_or_forward
             yield Signals(list_acts_on_issue(decision), reopens=changes_earlier_awards)
             was_number_or_date_corrected = bool(decision.numbers_before)
             if was_number_or_date_corrected:
@@ -130,7 +130,7 @@ def list_acts_on_renumbering(decision: Decision) -> Iterator[AddressedAct]:
 def list_acts_on_strike(decision: Decision) -> Iterator[AddressedAct]:
     """Yield the acts that make the nominations struck by the signer await another decision."""
     for recipient in decision.recipients:
-        if recipient.struck_by_signer and decision.kind.takes_from_lists:
+        if recipient.struck_by_signer and decision.kind.is_grant_or_forward:
             yield recipient.nomination_id, _build_strike_act(decision, recipient)
 
 
@@ -141,7 +141,7 @@ def _build_strike_act(decision: Decision, recipient: Recipient) -> ListAct:
 
 
 def _address_to_all_recipients(decision: Decision, act: ListAct) -> Iterator[AddressedAct]:
-    if decision.kind.takes_from_lists:
+    if decision.kind.is_grant_or_forward:
         for recipient in decision.current_recipients:
             yield recipient.nomination_id, act
 

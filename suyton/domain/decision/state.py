@@ -37,7 +37,7 @@ class DecisionKind(StrEnum):
     """Cancels the award of recipients of an issued decision."""
 
     @property
-    def takes_from_lists(self) -> bool:
+    def is_grant_or_forward(self) -> bool:
         """Whether this kind names nominations that await a decision (grant, submission), not earlier recipients."""
         return self in {DecisionKind.GRANT, DecisionKind.FORWARD}
 

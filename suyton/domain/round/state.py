@@ -187,7 +187,7 @@ class BlocRound:
         return find_pending_count(self.paper_counts) is not None
 
     @property
-    def mending_ballot_ids(self) -> set[str]:
+    def reentered_ballot_ids(self) -> set[str]:
         """The fresh ballots that were no new vote, but entered annulled or forgotten rows of the minutes."""
         return {count.ballot_id for count in self.paper_counts if count.mends_earlier_count}
 

@@ -76,7 +76,7 @@ def free_number_and_reserve_again(session: Session, decision: Decision) -> None:
     release_decision_number(session, decision)
     session.execute(delete(ReservationRow).filter_by(holder=decision.chain))
     lock_people(session)
-    is_grant_or_submission = decision.kind.takes_from_lists
+    is_grant_or_submission = decision.kind.is_grant_or_forward
     for case in list_decision_nominations(session, decision):
         if is_grant_or_submission:
             insert_if_absent(session, ReservationRow, nomination_id=case.id, noun="decision", holder=decision.chain)

@@ -77,6 +77,6 @@ def store_messages_of_decision(session: Session, before: Decision, step: Step[De
     act = DECISIONS.get_act_of_tag(step.entry.tag)
     entry = step.entry
     store_signals(session, decision_signals.derive_signals(ListChange(act, before, step.state)), entry.at)
-    if act in {DecisionAct.STRIKE, DecisionAct.LAPSE} and before.kind.takes_from_lists:
+    if act in {DecisionAct.STRIKE, DecisionAct.LAPSE} and before.kind.is_grant_or_forward:
         case_id_and_release_act = entry.facts["nomination"], decision_signals.build_release_act(step.state, entry.key)
         store_signals(session, [Signals([case_id_and_release_act])], entry.at)

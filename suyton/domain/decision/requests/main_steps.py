@@ -40,7 +40,7 @@ class NamedCases:
 
 
 def check_draft_nominations(decision: Decision, named_cases: NamedCases) -> None:
-    if decision.kind.takes_from_lists:
+    if decision.kind.is_grant_or_forward:
         check_ready_for_decision(named_cases.nominations, decision.award_id)
     else:
         check_correction_or_cancellation(decision, named_cases.referred, named_cases.nominations)

@@ -65,7 +65,7 @@ class WordMerit(OnDecision):
 
     def check_citation(self, case: Decision) -> None:
         """Raise NotAGrant, MeritTooLong or NotARecipient if the draft cannot take this change."""
-        if not case.kind.takes_from_lists:
+        if not case.kind.is_grant_or_forward:
             raise errors.NotAGrant()
         check_merit_length(self.citation)
         recipient_ids = {recipient.nomination_id for recipient in case.current_recipients}
