@@ -81,7 +81,7 @@ class Gap(StrEnum):
     RULES_LOST = "rules_lost"
     """The database has the case, but not the rules that its workflow names by hash."""
     SILENT = "silent"
-    """The workflow runs but does not answer: there is no worker, or none can run it."""
+    """The workflow, running or completed, does not answer: there is no worker, or none can run it."""
     BUSY = "busy"
     """Temporal refused to ask the workflow, because of a rate limit. That says nothing about the workflow."""
     UNHEARD = "unheard"

@@ -37,7 +37,10 @@ def reveals_discipline(finding: Finding) -> bool:
 def list_holds_and_measures(
     case: Nomination, facts: tuple[RecordedFact, ...], cases: tuple[Nomination, ...], at: datetime
 ) -> Iterator[Finding]:
-    """Yield warnings of a person's holds and disciplinary measures, confirmed or not, known and in force at ``at``."""
+    """Yield warnings of a person's holds and disciplinary measures, confirmed or not, known and in force at ``at``.
+
+    A measure ``of_member`` was taken against a member of a collective, and not against the nominee.
+    """
     for other_case in cases:
         # A hold cannot be concluded once its case has ended, so it then concerns no later year.
         has_ended_earlier = other_case.is_closed and to_local_date(other_case.stage_since).year < case.year

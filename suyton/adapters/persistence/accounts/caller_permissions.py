@@ -1,4 +1,4 @@
-"""Loads a caller's permissions by token or session in one query, uncached so revocations apply at once."""
+"""Loads a caller's permissions by token or session, usually in one query. Uncached, so revocations apply at once."""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace

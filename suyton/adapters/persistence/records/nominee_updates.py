@@ -48,11 +48,11 @@ _ALREADY_USED_ERRORS = errors.AchievementRewarded, errors.AwardHeldOnce, errors.
 
 
 def sync_subject_with_nomination(session: Session, before: Nomination | None, step: Step[Nomination]) -> None:
-    """Update the nominee's name, honour, ticked facts, and claims on achievements and initiatives.
+    """Update the nominee's name, honour, claims on achievements and initiatives, and the facts that its appraiser ticked.
 
     ``before`` is None for a new case, and ``subject_id`` is empty if the nominee is the unit itself. Raises
-    AchievementRewarded or InitiativeUsed if another live case claims the same, and SubjectElsewhere if a new case
-    names a nominee who is on record with another unit.
+    AchievementRewarded, AwardHeldOnce or InitiativeUsed if another live case claims the same, and SubjectElsewhere if
+    a new case names a nominee who is on record with another unit.
     """
     after = step.state
     stage_before = before.stage if before else None
