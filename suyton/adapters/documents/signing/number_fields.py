@@ -1,7 +1,7 @@
 """PDF form fields for a paper's number and date, which are filled in after the person signs.
 
 Filling in an empty form field leaves a signature valid (ISO 32000-1, 12.7), so the number can be
-assigned between signature and seal (docs/why/documents-and-signatures.md). The seal's field locks
+assigned between signature and seal (docs/design.md). The seal's field locks
 all others. The person's field locks none: a lock that exempts only named fields would also forbid
 the field that a clerk's own software adds for the seal.
 """

@@ -2,7 +2,7 @@
 
 An entry's hash covers only its own chain. One head for all chains would make every writer wait for
 every other, so the next verification ties the chains together with marks instead
-(docs/why/audit-log-and-archive.md).
+(docs/design.md).
 """
 
 import hashlib

@@ -1,4 +1,4 @@
-"""Erases a destroyed dossier's personal data; ``docs/why/audit-log-and-archive.md`` says what stays."""
+"""Erases a destroyed dossier's personal data; ``docs/security.md`` says what stays."""
 
 from dataclasses import replace
 from typing import cast

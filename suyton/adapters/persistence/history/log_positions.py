@@ -1,7 +1,7 @@
 """The global order of the audit log: every entry has a position, without gaps.
 
 An entry gets its position after its act has committed, so that acts do not wait for each other
-(docs/why/audit-log-and-archive.md). A trigger queues each new entry in the act's own transaction,
+(docs/design.md). A trigger queues each new entry in the act's own transaction,
 so none is missed.
 
 External systems see the same positions until the database is restored from a backup. Later entries
