@@ -48,6 +48,11 @@ class FormRead:
         return self.fields[name][0]
 
     @property
+    def words(self) -> str:
+        """Its text with one blank between any two words."""
+        return " ".join(self.text.split())
+
+    @property
     def given(self) -> dict[str, str]:
         """The first value of each field."""
         return {name: values[0] for name, values in self.fields.items()}

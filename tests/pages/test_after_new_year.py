@@ -9,7 +9,7 @@ from datetime import UTC, datetime
 
 import pytest
 
-from api.pages.base import context
+from api.pages.base import dependencies
 from suyton.domain.rules.policies import YearPlan
 from suyton.domain.units.organisation import BlocYear
 from suyton.domain.working_days import HANOI
@@ -35,7 +35,7 @@ class FourthOfJanuary(datetime):
 @pytest.fixture(autouse=True)
 def january(monkeypatch: pytest.MonkeyPatch) -> None:
     """Make the pages believe that it is 4 January."""
-    monkeypatch.setattr(context, "datetime", FourthOfJanuary)
+    monkeypatch.setattr(dependencies, "datetime", FourthOfJanuary)
 
 
 @pytest.fixture(autouse=True, scope="module")

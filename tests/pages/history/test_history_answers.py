@@ -86,7 +86,7 @@ async def test_the_entries_of_the_page_are_exported_as_csv_and_xlsx(visitor):
     act = "Ký văn bản"  # "Signed"
     case = "Quyết định 01/QĐ-UBND"
     page = await open_page(visitor, "/history", params)
-    assert re.search(f"{who} thay mặt .* {act}{case}", page.words)  # "on behalf of"
+    assert re.search(f"{who} thay mặt .* {act} {case}", page.words)  # "on behalf of"
     assert " 1 việc, " in page.words  # "1 act"
 
     text = (await visitor.get("/history.csv", params=params)).content.decode("utf-8-sig")
@@ -137,7 +137,7 @@ async def test_asking_who_approved_gives_the_appraiser_both_votes_and_the_signer
     time = r" · \d\d/\d\d/\d{4} \d\d:\d\d"
     assert re.search(
         # In English: "10/10 in favour … Appraised by …", "13/15 in favour … Signed by …"
-        rf"10/10 đồng ý.*Người thẩm địnhĐặng Thu Trà{time}.*13/15 đồng ý.*Người kýVi Thị Hoài An[^·]*{time}",
+        rf"10/10 đồng ý.*Người thẩm định\s+Đặng Thu Trà{time}.*13/15 đồng ý.*Người ký\s+Vi Thị Hoài An[^·]*{time}",
         page,
         re.S,
     )

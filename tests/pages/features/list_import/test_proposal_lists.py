@@ -156,4 +156,4 @@ async def test_the_preview_names_the_missing_papers(recording_visitor):
     content = build_xlsx(["Họ và tên", "Chức vụ", "Hình thức", "Thành tích"], ["La Văn An", "Lái xe", FIGHTER, "Tốt"])
     preview = await preview_list(recording_visitor, content, "submission_letter")
     # In English: "Missing papers: Achievement report…; Minutes"
-    assert re.search("Còn thiếu giấy tờ: Báo cáo thành tích[^;]*; Biên bản", preview.text)
+    assert re.search("Còn thiếu giấy tờ: Báo cáo thành tích[^;]*; Biên bản", preview.words)
