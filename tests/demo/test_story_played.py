@@ -345,6 +345,7 @@ async def test_the_shell_lines_of_the_readme_work_as_written(played):
     receipt, summary = map(json.loads, (await run_from_root("sh", "-ec", lines)).splitlines())
     assert (summary["id"], summary["stage"]) == (receipt["id"], "in_appraisal")
     assert summary["waiting_for"][0]["action_name"] == "Appraise the dossier"
+    assert summary["year"] == get_this_year()
 
 
 async def test_every_chain_holds_afterwards(played):
