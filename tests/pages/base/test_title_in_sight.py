@@ -16,7 +16,7 @@ from tests.factories.blanks import MERIT
 from tests.pages.signing_in import sign_in_browser
 from tests.support.not_run import needs_chromium
 
-FRAGMENT_AFTER_PATH = re.compile(r"""(?:[\w}]|~ ")#([a-z{][^"]*)""")
+FRAGMENT_AFTER_PATH = re.compile(r"""(?:[\w}]|~ "|\n +)#([a-z{][^"]*)""")
 VARIABLE_ACT = re.compile(r"\{+ ?(\w+\.)?(act|form_id) ?\}+")
 CITED_PLACES = ("entry-", "find", "bases")
 """A link that cites one entry, ballot paper or paragraph of a long page is meant to scroll to it."""

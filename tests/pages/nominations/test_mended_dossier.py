@@ -11,7 +11,7 @@ import pytest
 from suyton.domain.nomination.history.dossier_versions import sort_dossier_versions
 from suyton.domain.nomination.requests import Resubmit, ReturnForSupplement
 from tests.factories.blanks import MERIT
-from tests.pages.page_reading import drop_file_fields, read_page
+from tests.pages.page_reading import drop_file_fields, join_html_lines, read_page
 from tests.pages.signing_in import open_as
 from tests.support.papers.plain_papers import build_plain_pdf
 
@@ -102,7 +102,7 @@ async def test_a_paper_requested_again_is_not_called_missing_and_a_new_file_name
     upload = {f"paper:{REPORT}": ("b.pdf", build_plain_pdf(), "application/pdf")}
     answer = await visitor.post(form.action, data=drop_file_fields(form.untouched) | {"review": "look"}, files=upload)
     assert "sẽ thay cho a.txt: b.pdf" in read_page(answer.text).words  # "will replace a.txt"
-    assert f'name="remove" value="{REPORT}' not in answer.text
+    assert f'name="remove" value="{REPORT}' not in join_html_lines(answer.text)
 
 
 async def test_a_returned_dossier_is_not_called_complete_and_says_who_settles_its_conditions(visitor, populated):
