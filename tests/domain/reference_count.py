@@ -2,7 +2,7 @@
 
 Decree 98/2023 Art. 30.7: the share is of the total membership.
 Of more than the quota allows the highest votes go in; a tie at the last place ends as
-the pack says. What a paper may say, second ballots and recusal: ``docs/design.md``.
+the pack says. What a paper may say, second ballots and recusal: ``docs/regulation.md``.
 """
 
 from collections.abc import Mapping, Sequence

@@ -1,7 +1,7 @@
 """The same marks give the same outcome online and on paper, whatever happens between vote, entry and confirmation.
 
-Two situations are not compared, and docs/working-on-paper.md states them as limits: a case that is withdrawn and comes back,
-and one that is held or withdrawn before a past sitting is entered.
+Two situations are not compared, and docs/regulation.md and docs/working-on-paper.md state them as limits:
+a case that is withdrawn and comes back, and one that is held or withdrawn before a past sitting is entered.
 """
 
 import pytest
