@@ -166,7 +166,7 @@ def use_smtp_url(trial):
 
 
 def sign_in_to_portal(url):
-    PortalSession(Mock(address=url, sign_in="/login", destination="", user="user", password="key"))
+    PortalSession(Mock(url=url, sign_in_path="/login", destination_code="", user="user", password="key"))
 
 
 def use_portal(trial):

@@ -63,7 +63,7 @@ def test_the_preview_of_a_pdf_without_pages_is_refused(store):
 def test_a_file_that_takes_all_its_time_is_not_tried_again_for_each_page(store, monkeypatch):
     tried = []
 
-    def hard(_: SandboxedProcess, module: str, page: str, *, given: bytes) -> bytes:
+    def hard(_: SandboxedProcess, module: str, page: str, *, stdin: bytes) -> bytes:
         tried.append(page)
         raise FileTooComplex()
 
