@@ -53,8 +53,9 @@ _STATEMENTS = {
     ),
     Invariant.CONFIRM_WHAT_YOU_SAW: ("An act with an expected revision is refused if the case has changed since."),
     Invariant.DATES_IN_ORDER: (
-        "No decision is dated in the future, or before what it rewards or changes. Only a sheet that the service "
-        "never printed is dated before its draft, and then not before its last vote, or else its appraisal."
+        "No decision is dated in the future, or before what it rewards or changes. A decision may be dated before its "
+        "draft only if it was signed on paper that the service did not print. It is then not dated before its "
+        "nominations' last vote, or before their appraisal if there was no vote."
     ),
     Invariant.MONEY_FOLLOWS_DATE: (
         "A prize is calculated from the base wage of its decision's day, as known at the signature. Of a person's "
