@@ -122,5 +122,5 @@ async def open_browser_as(
         await page.get_by_label("Tên đăng nhập").fill(login)  # "Login"
         await page.get_by_label("Mật khẩu").fill(PASSWORD)  # "Password"
         await page.get_by_role("button", name="Đăng nhập").click()  # "Sign in"
-        await page.wait_for_url("**/tasks")
+        await page.wait_for_url("/tasks")
         yield BrowserUser(page)

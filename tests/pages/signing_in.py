@@ -31,4 +31,4 @@ async def send_password(page: Page, login: str) -> None:
 async def sign_in_browser(page: Page, login: str) -> None:
     """Sign in through the form in a real browser, and wait for the person's tasks."""
     await send_password(page, login)
-    await page.wait_for_url("**/tasks")
+    await page.wait_for_url("/tasks")

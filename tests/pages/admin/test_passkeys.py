@@ -70,10 +70,10 @@ async def person(browser: Browser, site: str) -> AsyncIterator[Person]:
         authenticator = await device.send("WebAuthn.addVirtualAuthenticator", {"options": DEVICE})
         person = Person(page, device, authenticator["authenticatorId"])
         await person.sign_in()
-        await page.wait_for_url("**/tasks")
+        await page.wait_for_url("/tasks")
         await page.goto("/account/keys/new")
         await person.makes_a_key()
-        await page.wait_for_url("**/account")
+        await page.wait_for_url("/account")
         yield person
 
 
@@ -88,7 +88,7 @@ async def test_the_passkey_is_asked_for_after_the_password_and_before_a_binding_
     assert "/sign-in" in page.url, "the password alone opens nothing"
     await person.sign_in()
     await person.confirms()
-    await page.wait_for_url("**/tasks")
+    await page.wait_for_url("/tasks")
 
     with sqlite_database.engine.begin() as connection:
         connection.execute(text("UPDATE sessions SET proved_at = NULL"))
@@ -99,7 +99,7 @@ async def test_the_passkey_is_asked_for_after_the_password_and_before_a_binding_
     await page.get_by_role("heading", name="Xác nhận bằng khóa").wait_for()
     assert sqlite_database.accounts.get_account("van-thu").name != "Triệu Văn Khánh"
     await person.confirms()
-    await page.wait_for_url("**/people/van-thu")
+    await page.wait_for_url("/people/van-thu")
 
 
 async def test_a_copied_key_and_a_strange_device_are_refused(person, sqlite_database):
@@ -128,7 +128,7 @@ async def test_a_user_whose_role_needs_a_passkey_must_create_one_before_any_bind
     for office in ("Văn thư", "Người quản trị"):  # "Records clerk", "Administrator"
         await asking.get_by_label(office).check()
     await asking.locator("button.main").click()
-    await page.wait_for_url("**/provinces/bac-kan")
+    await page.wait_for_url("/provinces/bac-kan")
     (province,) = sqlite_database.case_queries.list_provinces()
     assert province.keyed_roles == (Role.RECORDS_CLERK, Role.ADMINISTRATOR)
 
@@ -136,22 +136,23 @@ async def test_a_user_whose_role_needs_a_passkey_must_create_one_before_any_bind
     await person.sign_in("van-thu")
     await page.get_by_text("Vai trò này cần khóa").wait_for()  # "This role needs a passkey"
     await page.get_by_role("link", name="Để sau").click()  # "Later"
-    await page.wait_for_url("**/tasks")
+    await page.wait_for_url("/tasks")
     await page.goto("/signing")
-    await page.wait_for_url("**/account/keys/new?next=/signing")
+    await page.wait_for_url("/account/keys/new?next=/signing")
     await person.makes_a_key()
-    await page.wait_for_url("**/signing")
+    await page.wait_for_url("/signing")
 
 
 async def test_at_an_ip_address_the_page_says_where_passkeys_work(person, sqlite_database):
     page = person.page
     named = person.page.url.partition("/account")[0]
-    await page.goto(f"{named.replace('localhost', '127.0.0.1')}/sign-in")
+    numeric = named.replace("localhost", "127.0.0.1")
+    await page.goto(f"{numeric}/sign-in")
     await page.locator("[name=login]").fill("van-thu")
     await page.locator("[name=password]").fill(PASSWORD)
     await page.locator("[name=password]").press("Enter")
-    await page.wait_for_url("**/tasks")
-    await page.goto(page.url.replace("/tasks", "/account/keys/new"))
+    await page.wait_for_url(f"{numeric}/tasks")
+    await page.goto(f"{numeric}/account/keys/new")
     await expect(page.get_by_role("link", name=named)).to_be_visible(timeout=30_000)
 
 

@@ -165,7 +165,7 @@ async def test_a_tab_that_is_clicked_at_once_waits_for_the_draft(page):
     await page.route("**/acts/return_for_supplement", answer_slowly)
     reason = await type_reason_of_return(page)
     await page.locator(".tabs a[href$='/history']").click()
-    await page.wait_for_url("**/history")
+    await page.wait_for_url("/nominations/*/history")
     await expect(reason).to_have_value("Thiếu biên bản")
 
 

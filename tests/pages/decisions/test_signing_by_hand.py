@@ -30,7 +30,7 @@ async def test_papers_are_ticked_signed_in_part_and_issued_on_one_confirmation_e
         await confirm(chairman, "0000")
         await chairman.assert_sees("không đúng nên chưa ký")  # "is wrong, so nothing was signed"
         await confirm(chairman, KEY_PASSWORD)
-        await chairman.page.wait_for_url("**/signing/*")
+        await chairman.page.wait_for_url("/signing/*")
         await chairman.assert_sees("Đã ký 2/2 văn bản", "Đã xong")  # "Signed 2 of 2", "Done"
         await chairman.open(f"/signing?decision_id={middle}")
         await chairman.do("send_back", {"reason": "Thử xong"})
@@ -41,7 +41,7 @@ async def test_papers_are_ticked_signed_in_part_and_issued_on_one_confirmation_e
         await clerk.open(f"/signing?decision_id={last}")
         await review_all(clerk)
         await confirm(clerk, KEY_PASSWORD)
-        await clerk.page.wait_for_url("**/signing/*")
+        await clerk.page.wait_for_url("/signing/*")
         await clerk.assert_sees("Đã ban hành", "/QĐ-UBND", "Đã xong")  # "Issued"
     issued = service_after_story.database.case_queries.find_decisions_by_id([first, last]).values()
     assert {(decision.stage, decision.is_public) for decision in issued} == {(DecisionStage.ISSUED, False)}

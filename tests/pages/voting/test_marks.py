@@ -47,7 +47,7 @@ async def test_a_ballot_paper_cannot_be_sent_while_a_line_is_blank(ballot_app, t
 
 async def test_marks_survive_a_dossier_and_a_reload_but_stay_in_their_tab(ballot_app, tab):
     await tab.locator(".item a").last.click()
-    await tab.wait_for_url("**/nominations/*")
+    await tab.wait_for_url("/nominations/*")
     await tab.goto(ballot_app.ballot_path)
     assert await read_marks(tab) == ["no"]
     await tab.reload()
