@@ -7,7 +7,7 @@ from temporalio import activity
 from temporalio.exceptions import ApplicationError, ApplicationErrorCategory
 
 from activities.error_conversion import activity_with_final_refusals
-from suyton.domain.ballot import published_count as published_count
+from suyton.domain.ballot import published_count
 from suyton.domain.ballot.ballot import Ballot, Choices, Tally, Turnout, tally_turnout
 from suyton.domain.ballot.vote_progress import BallotCount, BoxStatus, OwnerState
 from suyton.domain.errors import BallotKeyMissing, WrongStage
