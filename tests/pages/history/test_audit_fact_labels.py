@@ -50,3 +50,11 @@ def test_a_login_is_not_replaced_by_the_name_of_its_account():
 @pytest.mark.parametrize(("language", "label"), [("en", "Until"), ("vi", "Thời hạn đến")])
 def test_the_label_of_a_deadline_does_not_claim_an_extension(language, label):
     assert Wording.load().get_label(language, "fact", "until") == label
+
+
+def test_a_counted_vote_says_which_number_is_the_votes_needed():
+    words: Any = PageFormatter()
+    words.container = SimpleNamespace(wording=Wording.load())
+    words.language = "en"
+    words.name_lookup = SimpleNamespace(get_unit_name=str, get_role_scope_name=str)
+    assert words.format_audit_fact_value("n-1", "14/12 carried") == "14 in favour, 12 needed: Chosen"
