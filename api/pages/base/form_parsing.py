@@ -312,7 +312,9 @@ async def read_posted_form(request: Request) -> Form:
     max_files = MAX_FILES if is_upload_route(request.scope) else 0
     max_fields = MAX_FORM_FIELDS if hasattr(request.state, "actor") else MAX_ANONYMOUS_FIELDS
     form_data = await request.form(max_files=max_files, max_fields=max_fields)
-    return Form(form_data, language=get_request_language(request))
+    # A browser escapes the quotation marks in a multipart field's name, which may hold a paper's typed name.
+    fields = [(name.replace("%22", '"'), value) for name, value in form_data.multi_items()]
+    return Form(FormData(fields), language=get_request_language(request))
 
 
 def read_key_password_or_pin(form: Form, alternative_paper_kind: str = "") -> str:

@@ -111,3 +111,14 @@ async def test_a_returned_dossier_is_not_called_complete_and_says_who_settles_it
     page = await open_as(visitor, "so-van-hoa", f"/nominations/{case.id}")
     assert f"Đủ {len(case.dossier)} giấy tờ" not in page.words  # "All … papers are there"
     assert "Cán bộ thẩm định sẽ xác nhận" in page.words  # "The appraiser will confirm"
+
+
+async def test_a_requested_paper_can_have_quotation_marks_in_its_name(visitor, populated):
+    name = 'Quyết định "Lao động tiên tiến"'
+    case = populated.record_proposal(populated.database.case_queries.get_round("2024.vhxh"), "ban-dan-toc", MERIT)
+    populated.record_request(case, ReturnForSupplement(populated.actor("pho-khoi"), "Thiếu quyết định", (name,)))
+    form = (await open_as(visitor, "ban-dan-toc", f"/nominations/{case.id}")).form("resubmit")
+    # Like a browser, httpx sends a quotation mark in a field's name as %22.
+    upload = {f"paper:{name}": ("b.pdf", build_plain_pdf(), "application/pdf")}
+    answer = await visitor.post(form.action, data=drop_file_fields(form.untouched) | {"review": "look"}, files=upload)
+    assert "b.pdf" in read_page(answer.text).words
