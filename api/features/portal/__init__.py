@@ -1,1 +1,0 @@
-"""The National Public Service Portal (Cổng Dịch vụ công quốc gia): the web layer."""
