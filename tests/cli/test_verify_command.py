@@ -8,7 +8,6 @@ import pytest
 
 from suyton.__main__ import run
 from suyton.adapters.persistence.database import Database
-from suyton.version import VERSION
 from tests.adapters.persistence import samples
 from tests.support.tampering import corrupt_page, tamper_with_database
 
@@ -61,7 +60,7 @@ def test_documents_must_be_there_to_be_looked_at(home, monkeypatch, capsys):
     assert "SUYTON_STORE_DIR is missing" in capsys.readouterr().err
 
 
-@pytest.mark.parametrize("derived_by", ["", "1.0.1:1", f"{VERSION}:0"], ids=["inserted", "other version", "updated"])
+@pytest.mark.parametrize("derived_by", ["", "1.7.0:1"])
 def test_a_column_that_another_version_derived_is_stale_and_migrating_mends_it(home, capsys, derived_by):
     with Database.connect(f"sqlite:///{home}/suyton.db") as database:
         tamper_with_database(database, "UPDATE rounds SET search_text = 'other', derived_by = :by", by=derived_by)

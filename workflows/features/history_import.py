@@ -12,6 +12,7 @@ from temporalio import workflow
 
 from activities.features.history_import import HistoryBatch, HistoryImportActivities
 from workflows.base import timeouts_and_retries
+from workflows.base.history_version import MEMO
 
 
 @workflow.defn
@@ -43,4 +44,4 @@ async def _run_batches(
         if next_number is None:
             return
         batch = replace(batch, number=next_number)
-    workflow.continue_as_new(batch)
+    workflow.continue_as_new(batch, memo=MEMO)

@@ -4,6 +4,7 @@ from temporalio import workflow
 
 from activities.features.webhook_delivery import SubscriptionActivities
 from workflows.base import timeouts_and_retries
+from workflows.base.history_version import MEMO
 
 
 @workflow.defn
@@ -16,4 +17,4 @@ class SubscriptionWorkflow:
             SubscriptionActivities.send_events, subscription_id, **timeouts_and_retries.WEBHOOK_ACTIVITY_OPTIONS
         ):
             if workflow.info().is_continue_as_new_suggested():
-                workflow.continue_as_new(subscription_id)
+                workflow.continue_as_new(subscription_id, memo=MEMO)

@@ -9,6 +9,7 @@ from suyton.adapters.features.history_import.store import SqlHistoryImports
 from suyton.adapters.temporal.connection import RPC_LIMIT
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.features.history_import.model import ImportStage
+from workflows.base.history_version import MEMO
 from workflows.base.ids import TASK_QUEUE
 from workflows.features.history_import import HistoryImportWorkflow, HistoryUndoWorkflow
 
@@ -33,6 +34,7 @@ class HistoryImportStarter(PeriodicTask):
                 HistoryBatch(case.id),
                 id=f"{case.chain}:undo" if is_undo else case.chain,
                 task_queue=TASK_QUEUE,
+                memo=MEMO,
                 id_conflict_policy=WorkflowIDConflictPolicy.USE_EXISTING,
                 rpc_timeout=RPC_LIMIT,
             )

@@ -8,6 +8,7 @@ from suyton.adapters.features.webhooks.store import Subscriptions
 from suyton.adapters.temporal.connection import RPC_LIMIT
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.case_references import parse_chain
+from workflows.base.history_version import MEMO
 from workflows.base.ids import TASK_QUEUE
 from workflows.features.webhook_delivery import SubscriptionWorkflow
 
@@ -31,6 +32,7 @@ class SubscriptionStarter(PeriodicTask):
                 parse_chain(chain).id,
                 id=chain,
                 task_queue=TASK_QUEUE,
+                memo=MEMO,
                 id_conflict_policy=WorkflowIDConflictPolicy.USE_EXISTING,
                 rpc_timeout=RPC_LIMIT,
             )

@@ -27,8 +27,8 @@ from suyton.domain.round.state import BlocRound
 from suyton.domain.sitting.state import Sitting
 
 STORE_UNSENT_MESSAGES = "store_unsent_messages"
-RESTART_OLD_RUNS = "restart_old_runs"
 START_LOST_DEADLINES = "start_lost_deadlines"
+DELETE_PORTAL_SCHEDULE = "delete_portal_schedule"
 
 _LISTS_THAT_MAY_OWE = union(
     select("round:" + RoundRow.id).where(~RoundRow.is_closed),
@@ -43,8 +43,8 @@ _LISTS_THAT_MAY_OWE = union(
 
 
 class PendingUpgrades(Queries):
-    def is_pending(self, name: str) -> bool:
-        return self._find_first_value(select(PendingUpgradeRow.name).filter_by(name=name)) is not None
+    def list_pending(self) -> tuple[str, ...]:
+        return self._list_values(select(PendingUpgradeRow.name))
 
     def has_overlong_nomination_id(self) -> bool:
         """Return whether an earlier release stored an id that Temporal accepts only on SQLite."""
@@ -61,7 +61,7 @@ class PendingUpgrades(Queries):
             session.execute(delete(PendingUpgradeRow).filter_by(name=name))
 
     def store_unsent_messages_once(self) -> None:
-        """Store the messages between cases that the previous release's workers had not delivered.
+        """Store the messages between cases that a release before 1.3.0 had not delivered.
 
         This runs once per database: a second worker waits for the first one's transaction, then does nothing.
         """
@@ -70,7 +70,7 @@ class PendingUpgrades(Queries):
                 _store_unsent_messages(session, session.scalars(_LISTS_THAT_MAY_OWE).all())
 
     def store_unsent_messages_of(self, chains: Iterable[str]) -> None:
-        """Store the undelivered messages of these lists, on which an old worker has acted since the upgrade."""
+        """Store the undelivered messages of these lists, which a release before 1.3.0 has lost."""
         with self._transactions.open_write_session() as session:
             _store_unsent_messages(session, chains)
 

@@ -56,7 +56,7 @@ REVOKE UPDATE, DELETE ON audit_entries, audit_marks, log_tiles, log_checkpoints 
 REVOKE UPDATE, DELETE ON handovers, own_rules, rulebooks, rule_editions, carried_rules FROM {role};
 GRANT UPDATE (salt, account_name, reason, facts, attachments) ON audit_entries TO {role};
 REVOKE DELETE ON audit_chains, audit_places FROM {role};
-REVOKE INSERT, UPDATE, DELETE ON {revision_tables} FROM {role};
+REVOKE INSERT, UPDATE, DELETE ON {revision_table} FROM {role};
 """
 
 
@@ -82,11 +82,8 @@ def grant_service_role(engine: Engine, role_url: str) -> None:
             create_role = sql.SQL("CREATE ROLE {} LOGIN PASSWORD {}")
             driver_connection.execute(create_role.format(sql.Identifier(role_name), password_hash.decode()))
 
-        existing_tables = filter(inspect(connection).has_table, (REVISION_TABLE, LEGACY_REVISION_TABLE))
-        revision_tables = sql.SQL(", ").join(map(sql.Identifier, existing_tables))
-        driver_connection.execute(
-            sql.SQL(_GRANTS).format(role=sql.Identifier(role_name), revision_tables=revision_tables)
-        )
+        grants = sql.SQL(_GRANTS).format(role=sql.Identifier(role_name), revision_table=sql.Identifier(REVISION_TABLE))
+        driver_connection.execute(grants)
 
 
 def _build_alembic_config() -> Config:

@@ -8,9 +8,10 @@ from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.persistence.tables.cases import NominationRow, RoundRow
-from suyton.adapters.persistence.tables.organisation import AccountRow, ProvinceRow
+from suyton.adapters.persistence.tables.organisation import AccountRow, OwnPapersRow, ProvinceRow
 from suyton.adapters.persistence.tables.records import FactRow
 from suyton.adapters.persistence.tables.rules import OwnRulesRow, RulebookRow
+from suyton.domain.documents import DocumentKind, DocumentReference
 from suyton.domain.nomination.procedure import CLOSED_STAGES
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.record.fact_acts import FactStanding
@@ -61,6 +62,17 @@ def read_stored_rule_use(engine: Engine) -> StoredRuleUse:
             own_rules=dict(session.execute(province_rules_query).all()) if has_province_rules_table else {},
             attestations=Counter(session.scalars(attestations_query)),
         )
+
+
+def list_uploaded_templates(engine: Engine) -> list[tuple[str, DocumentKind, DocumentReference]]:
+    """List the Word templates that administrators uploaded, each after its province's id and its kind."""
+    templates = []
+    with engine.execution_options(suyton_writes=False).connect() as connection:
+        if not inspect(connection).has_table(OwnPapersRow.__tablename__):
+            return []
+        for province_id, settings in connection.execute(select(OwnPapersRow.province_id, OwnPapersRow.settings)):
+            templates += [(province_id, DocumentKind(kind), file) for kind, file in settings.templates.items()]
+    return templates
 
 
 def was_loaded_with_account(engine: Engine, province_id: str, account_id: str) -> bool:

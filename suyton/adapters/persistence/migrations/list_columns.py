@@ -11,8 +11,7 @@ NOW, STOOD = NominationRow.__tablename__, NominationHistoryRow.__tablename__
 def add_nomination_list_column(name: str, default: str | sa.ColumnElement[bool] | None = None) -> None:
     """Add a column of :class:`NominationRow`, and mark existing cases for backfilling.
 
-    ``default`` applies to rows that the previous version still writes, and to past days. A nullable
-    column needs none.
+    ``default`` applies to past days. A nullable column needs none.
     """
     described = NominationRow.__table__.columns[name]
     has_history = name in NominationIndexColumns.__annotations__
@@ -28,7 +27,7 @@ def create_history_trigger() -> None:
     """Create the trigger that copies :class:`NominationIndexColumns` into the daily history.
 
     It copies the columns that the schema has so far. It runs with each audit entry, in the act's
-    transaction, whichever version of the service writes. An entry dated before its predecessor
+    transaction. An entry dated before its predecessor
     counts from the predecessor's day. A case whose history was not backfilled yet is skipped.
     """
     existing = {column["name"] for column in sa.inspect(op.get_bind()).get_columns(STOOD)}

@@ -1,7 +1,6 @@
-"""Find and mend derived columns that another version left stale.
+"""Find and mend the derived columns that another version wrote.
 
-The previous version keeps writing after a migration, and may derive a column differently or not at all. So
-columns are not filled by one migration, but derived again on every migration run.
+A version may derive a column differently, so `suyton migrate` derives them again after every upgrade.
 """
 
 from collections.abc import Iterator
@@ -17,7 +16,7 @@ from suyton.adapters.persistence.tables.records import SubjectRow
 from suyton.adapters.persistence.transactions import Transactions
 from suyton.domain.decision.state import Decision
 from suyton.domain.nomination.state import Nomination
-from suyton.domain.record.identity import build_name_key, build_plain_name_key
+from suyton.domain.record.identity import build_plain_name_key
 from suyton.domain.round.state import BlocRound
 from suyton.domain.sitting.state import Sitting
 
@@ -58,7 +57,7 @@ def find_stale_columns(session: Session) -> Iterator[tuple[str, str]]:
 
 
 def backfill_stale_columns(transactions: Transactions) -> None:
-    """Recompute the derived columns of rows that another version wrote, in small batches so as not to block users."""
+    """Recompute the derived columns of rows that another version wrote, in batches."""
     for case_type in CASE_TYPES:
         last_id: str | None = ""
         while last_id is not None:
@@ -96,12 +95,11 @@ def parse_state(state_type: type, stored_json: object) -> Any:
 
 
 def _backfill_name_keys(transactions: Transactions) -> None:
-    """Recompute the name search keys of the records that an earlier version added or renamed."""
-    table = SubjectRow
+    """Recompute the name keys, which are empty in the records that 1.2.0 stored during a rolling upgrade."""
     with transactions.open_read_session() as session:
-        records = session.execute(select(table.id, table.name, table.name_key, table.plain_name_key)).all()
-    for record_id, name, *stored_keys in records:
-        expected_keys = {"name_key": build_name_key(name), "plain_name_key": build_plain_name_key(name)}
-        if stored_keys != [*expected_keys.values()]:
+        records = session.execute(select(SubjectRow.id, SubjectRow.name, SubjectRow.plain_name_key)).all()
+    for record_id, name, stored_key in records:
+        name_key = build_plain_name_key(name)
+        if stored_key != name_key:
             with transactions.open_write_session() as session:
-                session.execute(update(table).filter_by(id=record_id, name=name).values(expected_keys))
+                session.execute(update(SubjectRow).filter_by(id=record_id, name=name).values(plain_name_key=name_key))

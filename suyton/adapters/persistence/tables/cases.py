@@ -4,7 +4,7 @@ from abc import abstractmethod
 from datetime import date, datetime
 from typing import Any
 
-from sqlalchemy import BigInteger, ColumnElement, ForeignKey, Index, Text, cast, or_
+from sqlalchemy import BigInteger, ColumnElement, ForeignKey, Index, or_
 from sqlalchemy.ext.hybrid import hybrid_property
 from sqlalchemy.orm import Mapped, mapped_column, validates
 
@@ -43,7 +43,7 @@ class CaseRow(StateRow):
     drawn_revision: Mapped[int]
     """The revision the columns were derived from. A migration sets it to -1 to have them derived again."""
     derived_by: Mapped[str] = mapped_column(server_default="")
-    """``version:revision`` of the last derivation. The revision exposes a later write by 1.0.0, which ignores this."""
+    """The version that derived the columns."""
     is_closed: Mapped[bool]
     search_text: Mapped[str]
     """Words, each after a space; case and diacritics are folded in Python, since databases fold differently."""
@@ -53,19 +53,19 @@ class CaseRow(StateRow):
     def derive_columns_from_state(self, _name: str, state: Any) -> Any:
         super().derive_columns_from_state(_name, state)
         self.drawn_revision = state.revision
-        self.derived_by = f"{VERSION}:{state.revision}"
+        self.derived_by = VERSION
         self.search_text = fold_for_search(" ".join(("", *self.list_searchable_texts(state))))
         return state
 
     @hybrid_property
     def needs_derivation(self) -> bool:
         """Whether the derived columns are stale: computed from an older revision, or by another version."""
-        return self.drawn_revision != self.revision or self.derived_by != f"{VERSION}:{self.revision}"
+        return self.drawn_revision != self.revision or self.derived_by != VERSION
 
     @needs_derivation.inplace.expression
     @classmethod
     def _needs_derivation_in_sql(cls) -> ColumnElement[bool]:
-        return or_(cls.drawn_revision != cls.revision, cls.derived_by != f"{VERSION}:" + cast(cls.revision, Text))
+        return or_(cls.drawn_revision != cls.revision, cls.derived_by != VERSION)
 
     @abstractmethod
     def list_searchable_texts(self, state: Any) -> tuple[str, ...]: ...

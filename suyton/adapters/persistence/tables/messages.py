@@ -35,7 +35,7 @@ class MessageRow(Base):
 
 
 class PendingUpgradeRow(Base):
-    """Work that must wait until the old workers have stopped. The first new worker does it, and deletes the row."""
+    """Work that a migration leaves to the first worker, which then deletes the row."""
 
     __tablename__ = "pending_upgrades"
 

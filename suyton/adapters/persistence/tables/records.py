@@ -7,7 +7,7 @@ from sqlalchemy.orm import Mapped, mapped_column, validates
 
 from suyton.adapters.persistence.tables.base import Base, EnumText, Json
 from suyton.domain.record.fact_acts import FactStanding
-from suyton.domain.record.identity import build_name_key, build_plain_name_key
+from suyton.domain.record.identity import build_plain_name_key
 from suyton.domain.record.record import FactKind
 from suyton.domain.rules.award_rules import SubjectKind
 
@@ -17,7 +17,7 @@ class SubjectRow(Base):
 
     __tablename__ = "subjects"
     __table_args__ = tuple(
-        Index(None, column) for column in ("unit_id", "name_key", "plain_name_key", "staff_number", "earlier_id")
+        Index(None, column) for column in ("unit_id", "plain_name_key", "staff_number", "earlier_id")
     )
 
     id: Mapped[str] = mapped_column(primary_key=True)
@@ -33,18 +33,13 @@ class SubjectRow(Base):
     staff_number: Mapped[str] = mapped_column(server_default="")
     left_in: Mapped[int | None]
     """The year in which the person retired or left the unit."""
-    name_key: Mapped[str] = mapped_column(
-        default=lambda context: build_name_key(context.get_current_parameters()["name"]), server_default=""
-    )
-    """Read only by versions up to 1.2, which still run during a rolling upgrade."""
     plain_name_key: Mapped[str] = mapped_column(
         default=lambda context: build_plain_name_key(context.get_current_parameters()["name"]), server_default=""
     )
-    """Derived from the name on every insert and rename, to find namesakes by index. Earlier versions leave it empty."""
+    """Derived from the name on every insert and rename, to find namesakes by index."""
 
     @validates("name")
-    def _update_name_keys(self, _column: str, name: str) -> str:
-        self.name_key = build_name_key(name)
+    def _update_name_key(self, _column: str, name: str) -> str:
         self.plain_name_key = build_plain_name_key(name)
         return name
 

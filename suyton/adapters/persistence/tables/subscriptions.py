@@ -1,4 +1,4 @@
-"""Tables for webhook subscriptions, undelivered events and the portal's backlog."""
+"""Tables for webhook subscriptions and undelivered events."""
 
 from datetime import datetime
 
@@ -41,14 +41,3 @@ class UnsentEventRow(Base):
     """The time of the next retry; NULL once all attempts have failed."""
     answer: Mapped[str]
     """The result of the last attempt: an HTTP status, or a word for why there was none."""
-
-
-class PortalBacklogRow(Base):
-    """A dossier whose updates after audit log position ``place`` the public-service portal has not accepted."""
-
-    __tablename__ = "portal_untold"
-
-    chain: Mapped[str] = mapped_column(primary_key=True)
-    place: Mapped[int] = mapped_column(BIG_ID)
-    reason: Mapped[str]
-    due_at: Mapped[datetime]

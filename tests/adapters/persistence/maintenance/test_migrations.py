@@ -29,7 +29,6 @@ from suyton.adapters.persistence.tables.cases import NominationRow
 from suyton.adapters.persistence.tables.messages import MessageRow
 from suyton.domain.audit_exceptions import DECLARED_DEPARTURES, EXCEPTION_RULES
 from suyton.domain.nomination.state import Nomination
-from suyton.domain.record.identity import build_name_key
 from suyton.domain.working_days import HANOI
 from suyton.process import CannotStart
 from tests.adapters.persistence import samples
@@ -203,7 +202,7 @@ def test_a_blank_database_is_not_ready(blank_url):
 
 
 @pytest.mark.slow
-def test_migrating_leaves_the_revision_that_the_released_api_needs_to_be_ready(blank_url):
+def test_migrating_goes_on_from_the_revision_table_of_the_first_release(blank_url):
     with Database.connect(blank_url) as database:
         migrate_schema(database.engine, "0036")
         run_sql(database, f"ALTER TABLE {REVISION_TABLE} RENAME TO made")
@@ -213,15 +212,20 @@ def test_migrating_leaves_the_revision_that_the_released_api_needs_to_be_ready(b
         for _ in range(2):
             database.migrate()
         assert read_schema_revision(database.engine) == get_latest_migration_revision()
-        with database.engine.connect() as connection:
-            assert MigrationContext.configure(connection).get_current_revision() == "0036"
 
 
-def test_migrating_mends_the_name_key_of_a_record_that_an_old_worker_added(database):
+def test_a_database_of_a_later_release_is_not_ready(blank_url):
+    with Database.connect(blank_url) as database:
+        database.migrate()
+        assert database.case_queries.is_database_ready()
+        run_sql(database, f"UPDATE {REVISION_TABLE} SET version_num = '9999'")
+        assert not database.case_queries.is_database_ready()
+
+
+def test_migrating_fills_in_the_name_key_that_an_old_record_lacks(database):
     columns = "id, kind, name, unit_id, standing_body_id"
     run_sql(database, f"INSERT INTO subjects ({columns}) VALUES ('p', 'individual', 'Lý Thị Hà', 'u', 'b')")
     database.migrate()
-    assert read_column(database, "SELECT name_key FROM subjects") == [build_name_key("Lý Thị Hà")]
     assert read_column(database, "SELECT plain_name_key FROM subjects") == ["ly thi ha"]
 
 

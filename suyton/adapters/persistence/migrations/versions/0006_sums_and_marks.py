@@ -13,7 +13,7 @@ APPEND_ONLY = "marks in the book are append-only"
 
 
 def upgrade() -> None:
-    # What was written before has no sum, and neither has what the version before still writes.
+    # What was written before has no sum.
     for table, name in (("audit_entries", "state_sum"), ("verifications", "book_sum")):
         op.add_column(table, sa.Column(name, sa.Text(), nullable=False, server_default=""))
     op.create_table(
