@@ -11,7 +11,8 @@ from temporalio.testing import WorkflowEnvironment
 from temporalio.worker import Worker
 
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.temporal.connection import list_temporal_workers
+from suyton.adapters.temporal import TASK_QUEUE
+from suyton.adapters.temporal.connection import RPC_LIMIT, list_pollers
 from suyton.version import VERSION
 from tests.environments.offices import build_office
 from tests.environments.temporal import running_dev_server
@@ -43,6 +44,12 @@ async def make_current(client: Client, version: str) -> None:
             await asyncio.sleep(0.1)
         else:
             return
+
+
+async def list_temporal_workers(client: Client) -> Mapping[str, bool]:
+    """Map each worker's `process@machine`, which ends its identity, to whether it gets tasks."""
+    pollers = await list_pollers(client, TASK_QUEUE, RPC_LIMIT)
+    return {poller.identity.rpartition("] ")[2]: poller.gets_tasks for poller in pollers}
 
 
 async def are(client: Client, expected: Mapping[str, bool]) -> None:
