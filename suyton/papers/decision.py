@@ -106,6 +106,10 @@ def build_decision_content(
     return DOCUMENT_KINDS[decision.kind], content | _build_verification_footer(decision, lookup_url)
 
 
+def build_signing_test_content(signer_name: str) -> Content:
+    return {"title": "Trang thử ký số", "name": signer_name}
+
+
 def _format_province_after_nominees(recipients: Sequence[Recipient], office: IssuingOffice) -> str:
     """Format the words that place a letter's nominees in the province, for a reader in the capital."""
     if any(recipient.particulars.is_foreigner for recipient in recipients):

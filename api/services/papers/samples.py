@@ -10,7 +10,7 @@ from suyton.domain.documents import DocumentKind, DocumentReference, DraftPaper
 from suyton.domain.units.document_settings import OwnOffice
 from suyton.domain.working_days import to_local_date
 from suyton.papers.issuing_office import IssuingOffice
-from suyton.papers.sample_papers import KINDS_WITH_SAMPLES, SAMPLE_TIME, build_alignment_test_page, build_sample_content
+from suyton.papers.sample_papers import PREVIEWED_KINDS, SAMPLE_TIME, build_alignment_test_page, build_sample_content
 from suyton.papers.word_template_fields import list_template_fields
 from suyton.wording import Language
 
@@ -80,7 +80,7 @@ def list_legal_bases(sources: PaperSources) -> tuple[BasisShown, ...]:
 
 
 def render_sample_pdf(sources: PaperSources, province_id: str, kind: DocumentKind, at: datetime) -> RenderedFile:
-    check_paper_available(kind, KINDS_WITH_SAMPLES)
+    check_paper_available(kind, PREVIEWED_KINDS)
     content = _build_sample_paper_content(sources, kind, sources.issuing_offices(province_id), at)
     return sources.render_pdf(kind, content, at, "mau")
 

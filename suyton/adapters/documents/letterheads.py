@@ -28,7 +28,7 @@ from suyton.papers.issuing_office import (
     TextPosition,
     build_default_issuing_office,
 )
-from suyton.papers.sample_papers import KINDS_WITH_SAMPLES, build_sample_content
+from suyton.papers.sample_papers import PREVIEWED_KINDS, build_sample_content
 
 BUILT_IN_OFFICES_DIR = Path(__file__).parents[2] / "papers" / "offices"
 DEFAULT_PROVINCE_ID = "bac-kan"
@@ -101,7 +101,7 @@ def render_sample_papers(
     office.check_symbols_and_legal_bases(day)
     return {
         kind: renderer.render(kind, build_sample_content(kind, office, rulebook, day, get_label), at).pdf
-        for kind in KINDS_WITH_SAMPLES[:3]
+        for kind in PREVIEWED_KINDS[:3]
     }
 
 
