@@ -35,6 +35,10 @@ def open_next_item(staff, login, task):
         staff.perform_act(login, f"{build_task_case_path(task)}/items/{waiting_ids[0]}/vote")
 
 
+def clear_draft(staff, login, task):
+    staff.perform_act(login, f"{build_task_case_path(task)}/clearances")
+
+
 def issue_or_send_back(staff, login, task):
     """Issue a decision. If midnight has parted it from the title that reduces its prize, do as the refusal advises."""
     try:
@@ -66,6 +70,7 @@ HANDLERS = DEMO_HANDLERS | {
     "place_on_fresh_ballot": open_fresh_ballot,
     "confirm_paper_count": confirm_paper_count,
     "open_item": open_next_item,
+    "clear_draft": clear_draft,
     "issue": issue_or_send_back,
     "close_hold": close_hold_or_refuse,
 }

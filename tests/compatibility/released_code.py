@@ -19,6 +19,7 @@ RELEASES = {
     "1.4.0": "1bdef968",
     "1.5.0": "99601d96",
     "1.6.0": "496a42bc",
+    "1.7.0": "d6f54a275",
 }
 """The commit of each version, oldest first. The first two both call themselves 1.0.0."""
 LAST_RELEASE = list(RELEASES)[-1]
