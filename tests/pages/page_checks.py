@@ -21,7 +21,7 @@ PAGES = {
         "/nominations/2024.vhxh.ban-dan-toc.provincial_emulation_flag",
         "/rounds/2024.vhxh/proposal?unit_id=ban-dan-toc&award_id=provincial_emulation_flag",
         "/rounds/2024.vhxh/proposal?unit_id=ban-dan-toc&award_id=provincial_certificate_of_merit",
-        "/proposals?subject_kind=individual&subject_name=Lan&occasion=merit:2024",
+        "/proposals?subject_kind=individual&subject_name=Lan&occasion=merit&year=2024",
         "/proposals?unit_id=ban-dan-toc&award_id=provincial_emulation_fighter&kind=merit&year=2024",
         "/proposals/list",
         "/what-if?award_id=provincial_emulation_flag&year=2024&judge=yes",

@@ -59,16 +59,3 @@ async def test_bookmarks_are_limited_in_length_and_number_and_all_saved_ones_are
     assert again.status_code == 303, "renaming a bookmark needs no room"
     shown = {link for link in (await open_page(visitor, "/links")).links if link.startswith("/search?q=")}
     assert shown == {f"/search?q={number}" for number in range(MAX_BOOKMARKS)}
-
-
-async def test_only_a_paper_that_awaits_the_users_signature_can_be_marked_for_later(visitor):
-    for login, decision_id, status in (
-        ("so-xay-dung", "d-1", 404),
-        ("pho-chu-tich", "d-0", 404),
-        ("pho-chu-tich", "d-1", 303),
-        ("pho-chu-tich", "d-1", 303),
-    ):
-        await sign_in(visitor, login)
-        typed = {"csrf": await fetch_csrf_token(visitor), "is_left": "no"}
-        answer = await visitor.post(f"/signing/papers/{decision_id}/leaving", data=typed)
-        assert answer.status_code == status

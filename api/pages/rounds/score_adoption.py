@@ -272,10 +272,8 @@ def show_score_grid(round_id: str, ctx: SignedInAsOfDay, wall: str = "") -> Resp
 
 
 @router.get("/adoption")
-@router.get("/sheet-adoption")
-@router.get("/places")
 def redirect_to_scores(round_id: str, ctx: SignedIn) -> Response:
-    """Redirect former URLs, and a reload after a refusal, to the form."""
+    """Redirect a reload after a refusal to the form."""
     return ctx.redirect_with_receipt(_build_form_url(round_id, "correct" in ctx.query_params))
 
 

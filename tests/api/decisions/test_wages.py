@@ -19,7 +19,6 @@ PAPERS = ("submission_letter", "achievement_report", "achievement_confirmation")
 
 
 @pytest.mark.timeout(600)
-@pytest.mark.completes("/signing/papers/{decision_id}/reading")
 async def test_a_decisions_prizes_follow_the_current_base_wage_until_the_signature(tmp_path):
     """By hand: 3, 1.5 and 2.25 times the wage, rounded up to ten thousand.
 
@@ -46,10 +45,9 @@ async def test_a_decisions_prizes_follow_the_current_base_wage_until_the_signatu
 
         await sign_in(browser, "chu-tich")
         await do_with_retries(signer, f"{draft}/preparation", {})
-        id_ = draft.rpartition("/")[2]
         form = (await open_page(browser, "/signing")).form("sign")
         assert "39.870.000 đ" in read_words(form)
-        await note_read(browser, id_, form)
+        await download_prepared_paper(signer, draft)
 
         await enter_wage(admin, "2750000")
         page = await open_page(browser, "/signing")
@@ -59,8 +57,8 @@ async def test_a_decisions_prizes_follow_the_current_base_wage_until_the_signatu
         assert "43.330.000 đ" in read_words(page.form("sign"))
         refused = await do_with_retries(signer, f"{draft}/signature", {"secret": SECRET}, 409)
         assert read_problem(refused) == (409, "read_otherwise")
-        form = (await open_page(browser, "/signing")).form("sign")
-        await note_read(browser, id_, form)
+        await do_with_retries(signer, f"{draft}/preparation", {})
+        await download_prepared_paper(signer, draft)
         await do_with_retries(signer, f"{draft}/signature", {"secret": SECRET})
 
         await enter_wage(admin, "2900000")
@@ -77,10 +75,8 @@ def read_words(part: PageRead | FormRead) -> str:
     return " ".join(part.text.split())
 
 
-async def note_read(browser: httpx.AsyncClient, decision_id: str, form: FormRead) -> None:
-    """Send what the form says of the paper that lies open, as whoever has read it does."""
-    noted = await browser.post(f"/signing/papers/{decision_id}/reading?act=sign", data=form.given)
-    assert noted.status_code == 303, noted.text
+async def download_prepared_paper(signer: ApiClient, draft: str) -> None:
+    assert (await signer.get(f"{draft}/papers/prepared")).status_code == 200
 
 
 async def propose(unit: ApiClient) -> list[str]:

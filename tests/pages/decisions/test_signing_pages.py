@@ -62,11 +62,6 @@ async def test_a_batch_is_reviewed_with_ticks_that_a_refusal_keeps(recording_vis
     assert read_page(answer.text).form("sign").untouched["listed"] == [listed["d-7"]]
     outdated = await submit_form(recording_visitor, form, {"listed": f"d-7:{'0' * 64}", "secret": "x"})
     assert "đã thay đổi sau khi đọc" in outdated.text  # "changed after it was read"
-    assert "leave" not in page.acts
-    await recording_visitor.post("/signing/papers/d-1/leaving", data={"csrf": form.value("csrf"), "is_left": "yes"})
-    page = await open_page(recording_visitor, "/signing")
-    assert "xem lại trước" not in page.text  # "review first"
-    assert page.form("leave").action == "/signing/papers/d-1/leaving", "it can be included again"
 
 
 @pytest.mark.parametrize("ticked", [["yes"], []])

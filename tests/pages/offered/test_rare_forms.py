@@ -121,14 +121,6 @@ async def test_a_signer_stops_a_batch(visitor, populated):
     assert populated.database.signing_batches.record_heartbeat("running", populated.now), "it is asked to stop"
 
 
-@pytest.mark.completes("/signing/papers/{decision_id}/leaving")
-async def test_a_signer_takes_up_a_paper_that_an_earlier_release_left_for_later(visitor, populated):
-    populated.database.read_drafts.set_left_for_later("pho-chu-tich", "d-1", True)
-    await sign_in(visitor, "pho-chu-tich")
-    landing, _ = await complete_form(visitor, "/signing?decision_id=d-1", "leave")
-    assert "leave" not in (await open_page(visitor, landing)).acts
-
-
 @pytest.mark.completes("/signing/all")
 async def test_the_button_for_all_papers_leads_to_their_review_without_the_pin(visitor):
     await sign_in(visitor, "van-thu")

@@ -34,15 +34,6 @@ def test_a_paper_stays_marked_as_read_by_one_signer_until_its_content_changes(da
     assert read_drafts.find_read_status(SIGNER, [DRAFT.id])[DRAFT.id].words == hash_decision_content(shorter)
 
 
-def test_reading_a_paper_does_not_clear_its_mark_as_left_for_later(database):
-    read_drafts = database.read_drafts
-    read_drafts.set_left_for_later(SIGNER, DRAFT.id, True)
-    read_drafts.record_paper_read(SIGNER, DRAFT, FIRST_HASH)
-    assert read_drafts.find_read_status(SIGNER, [DRAFT.id])[DRAFT.id].is_left
-    read_drafts.set_left_for_later(SIGNER, DRAFT.id, False)
-    assert not read_drafts.find_read_status(SIGNER, [DRAFT.id])[DRAFT.id].is_left
-
-
 def test_after_an_api_client_downloads_a_new_file_the_paper_is_unread_and_no_other_file_may_be_signed(database):
     read_drafts = database.read_drafts
     rendered = DocumentReference(SECOND_HASH, size=9, media_type="application/pdf")

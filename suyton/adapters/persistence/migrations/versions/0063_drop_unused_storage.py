@@ -16,3 +16,4 @@ def upgrade() -> None:
     op.execute("DROP TABLE IF EXISTS alembic_version")
     op.drop_index("ix_subjects_name_key", "subjects")
     op.drop_column("subjects", "name_key")
+    op.drop_column("read_papers", "is_left")
