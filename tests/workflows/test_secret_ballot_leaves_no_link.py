@@ -93,7 +93,7 @@ class Polling:
     async def collect_stored_data(self) -> StoredData:
         """Collect tables, files, decoded histories, logs, traces, output and responses."""
         formatter = PlainFormatter()
-        self.traces.flush_spans()
+        self.traces._provider.force_flush()
         self.printed += [text.encode() for text in self.capfd.readouterr()]
         chains = list(dict.fromkeys(self.office.started.values()))
         return StoredData(

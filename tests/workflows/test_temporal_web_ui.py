@@ -13,7 +13,6 @@ from tests.api.callers import format_days_ahead, sign_in_client
 from tests.environments.service import run_service
 from tests.environments.temporal import running_dev_server
 from tests.support.waiting import wait_until
-from workflows.base.ids import round_workflow_id
 from workflows.base.search_attributes import ABOUT
 from workflows.namespace_setup import register_attributes_and_schedules
 
@@ -34,7 +33,7 @@ async def test_a_case_is_named_and_found(tmp_path, is_prepared):
             opening = {"bloc_id": "vhxh", "year": 2024, "scores_due_at": format_days_ahead(days=30)}
             await leader.post_act_ok("/rounds", opening, 201)
             name = build_round_id("vhxh", 2024)
-            case = server.client.get_workflow_handle(round_workflow_id(name))
+            case = server.client.get_workflow_handle(f"round:{name}")
             await is_named(case, is_found=is_prepared)
             at_scoring = f'EmulationYear = 2024 AND Stage = "scoring" AND WorkflowId = "{case.id}"'
             if is_prepared:

@@ -65,9 +65,6 @@ class Traces:
         """Record a span for each HTTP request, named by its route."""
         FastAPIInstrumentor.instrument_app(app, tracer_provider=self._provider, exclude_spans=["receive", "send"])
 
-    def flush_spans(self) -> None:
-        self._provider.force_flush()
-
     def close(self) -> None:
         """Export the buffered spans and stop tracing."""
         SQLAlchemyInstrumentor().uninstrument()

@@ -11,7 +11,6 @@ from temporalio.testing import WorkflowEnvironment
 from temporalio.worker import Worker
 
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.temporal import TASK_QUEUE
 from suyton.adapters.temporal.connection import RPC_LIMIT, list_pollers
 from suyton.version import VERSION
 from tests.environments.offices import build_office
