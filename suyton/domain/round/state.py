@@ -242,7 +242,7 @@ class BlocRound:
         return unit_ids[unit_ids.index(unit_score.unit_id) - 1]
 
     def with_endings(self, endings: Mapping[str, date] | None) -> "BlocRound":
-        """Record the days on which member units were merged or dissolved. Older workflow histories pass None."""
+        """Record the days on which member units were merged or dissolved. A dry run passes None."""
         if endings is None:
             return self
         return replace(

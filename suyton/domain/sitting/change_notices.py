@@ -54,9 +54,6 @@ def announce_sitting(before: Sitting, step: Step[Sitting]) -> Iterator[Notice]:
         yield from tell("vote_counted", after.invitee_ids, *secretary_and_standing_body)
 
 
-TIE_NOTICES = frozenset({"tie_open", "tie_again"})
-
-
 def announce_tie(sitting: Sitting, new_tasks: Iterable[Task], at: datetime) -> Iterator[Notice]:
     """Yield a notice for everyone to whom one of these tasks gives the sitting's tie."""
     _, tie_params = describe_tie(sitting.tally)

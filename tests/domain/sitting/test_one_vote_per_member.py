@@ -128,8 +128,9 @@ def test_a_vote_stored_without_its_roll_gets_it_before_the_attendance_changes():
 
 
 def test_a_sitting_corrected_by_an_earlier_release_awaits_the_same_members_and_counts_each_once():
-    correction = CorrectPresence(SECRETARY, (*list_member_ids(count=11), M13), asks_absent_only=True)
-    case = apply_request(vote_on(vote_on(BY_ITEM, FIRST), SECOND), correction).state
+    correction = CorrectPresence(SECRETARY, (*list_member_ids(count=11), M13))
+    corrected = apply_request(vote_on(vote_on(BY_ITEM, FIRST), SECOND), correction).state
+    case = replace(corrected, asks_absent_only=True)
     assert list(map_unanswered_by_member(case)) == [M12, M14, M15]
     case = give_written_opinion(case, number=12)
     assert list(map_unanswered_by_member(case)) == [M14, M15]

@@ -86,4 +86,5 @@ def test_a_paper_count_is_to_be_refused_once_the_agenda_has_an_item_that_it_lack
 
 def test_the_paper_count_of_a_second_ballot_is_to_be_refused_once_a_withdrawal_has_ended_the_tie():
     entered = enter_paper_count(build_tied_sitting(votes={A: 9, B: 7, C: 7, D: 4}), B, C)
-    assert list_awaited_acts(withdraw(entered, B)) == ["refuse_paper_count"]
+    stored = replace(entered, items_at_paper_vote=())  # as states before 1.6.0
+    assert list_awaited_acts(withdraw(stored, B)) == ["refuse_paper_count"]

@@ -41,24 +41,25 @@ def confirm(sitting):
 
 
 def test_a_winner_that_withdraws_before_the_confirmation_leaves_its_place_empty():
-    sitting = confirm(withdraw(enter(SITTING, VOTES, withdrawn_items=()), A))
+    sitting = confirm(withdraw(enter(SITTING, VOTES), A))
     assert list_results(sitting.tally) == ["carried", "carried", "over_quota", "below_threshold"]
     assert sitting.withdrawn_late == (A,)
 
 
 def test_a_count_of_an_earlier_release_still_leaves_out_a_withdrawn_winner():
-    sitting = confirm(withdraw(enter(SITTING, VOTES), A))
+    stored = replace(enter(SITTING, VOTES), items_at_paper_vote=())  # as states before 1.6.0
+    sitting = confirm(withdraw(stored, A))
     assert sitting.tally.line(C).result == "carried"
 
 
 def test_the_row_of_an_item_that_was_withdrawn_before_the_vote_is_refused():
     with pytest.raises(errors.BallotPaperHasUnknownNames):
-        enter(withdraw(SITTING, A), VOTES, withdrawn_items=())
+        enter(withdraw(SITTING, A), VOTES)
 
 
 @pytest.mark.parametrize("item", SLATE[:2], ids=["winner of the first ballot", "winner of the second"])
 def test_a_second_ballot_stands_after_a_withdrawal(item):
-    tied = confirm(enter(SITTING, VOTES | {C: 14}, withdrawn_items=()))
+    tied = confirm(enter(SITTING, VOTES | {C: 14}))
     entered = enter(withdraw(tied, item.nomination_id), {B: 12, C: 9}, withdrawn_items=(item,))
     assert [task.act for task in list_open_tasks(entered)] == ["confirm_paper_count"]
     assert confirm(entered).tally.line(C).result == "over_quota"

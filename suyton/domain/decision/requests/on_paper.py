@@ -166,7 +166,7 @@ class CorrectEntry(OnPaper):
 
     reason: Reason = field(kw_only=True)
     base_wages: Annotated[tuple[BaseWage, ...], LookedUp] = field(default=(), kw_only=True)
-    """The base wages known now; empty in older workflow histories, where a new date changed no prize."""
+    """The base wages known now."""
     endpoint = Endpoint("/paper-original/correction", "Correct what was entered of a decision on paper")
     example = {"number": 3129, "signed_on": "2024-01-19", "signer_id": "pho-chu-tich",
                "scan": example_file("paper_original", "quyet-dinh.pdf"), "reason": "Gõ nhầm số."}  # fmt: skip
@@ -178,7 +178,7 @@ class CorrectEntry(OnPaper):
         after = change.state
         if (after.number, after.dated_on) != (case.number, case.dated_on):
             after = replace(after, numbers_before=(*case.numbers_before, case.number))
-        if self.base_wages and self.signed_on != case.dated_on:
+        if self.signed_on != case.dated_on:
             rulebook_with_wages = replace(rulebook, base_wages=self.base_wages)
             after = with_calculated_prizes(after, rulebook_with_wages, end_of_day(self.signed_on))
         return Change(after, {**change.facts, "number_before": case.number})

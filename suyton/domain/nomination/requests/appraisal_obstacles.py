@@ -312,7 +312,7 @@ class SetDayOfReceipt(OnNomination):
     rules: Annotated[Rulebook | None, LookedUp] = None
     """The rules for a dossier of that day; None if the case follows its round's."""
     beginning: Annotated[receipt_date.Beginning | None, LookedUp] = None
-    """None in older workflow histories, where the deadline stayed as it was."""
+    """None in a dry run, which leaves the deadline as it is."""
     notice = (UNIT, "day_of_receipt_set")
     endpoint = Endpoint("/day-of-receipt", "Enter the real day of receipt", stage="in_appraisal")
     example = {"received_on": "2023-12-08", "reason": "Hồ sơ giấy đến trước khi dùng hệ thống, số đến 412."}

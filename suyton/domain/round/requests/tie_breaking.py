@@ -45,8 +45,6 @@ class HoldSecondBallot(OnRound):
     closes_at: datetime
     gone: Annotated[tuple[str, ...], LookedUp] = ()
     """See `BreakTie.gone`."""
-    holds_again: Annotated[bool, LookedUp] = True
-    """Whether a void second ballot is held again."""
     endings: Endings = None
     endpoint = Endpoint("/second-ballot", "Hold a second ballot in the bloc")
     example = {"closes_at": "2023-12-20T17:00:00+07:00"}
@@ -58,7 +56,6 @@ class HoldSecondBallot(OnRound):
             case.tally, case.slate, rules_by_award_id, case.second, (*case.withdrawn_ids, *self.gone)
         )
         check_deadline_in_future(self.closes_at, act.at)
-        second_ballot = replace(second_ballot, holds_again=self.holds_again)
         after = replace(case.with_endings(self.endings).with_next_ballot(self.closes_at), second=second_ballot)
         return Change(after, {"ballot": after.ballot_id, **second_ballot.facts(self.closes_at)})
 

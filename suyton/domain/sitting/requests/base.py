@@ -27,7 +27,7 @@ class WithCurrentSeats(OnSitting):
     """Base class of the acts that first update the sitting's seats to the council's members: today's, or a paper vote's."""
 
     council: Annotated[Council | None, LookedUp] = field(default=None, kw_only=True)
-    """None in older workflow histories."""
+    """None in a dry run, which keeps the seats."""
     logs_seat_changes: ClassVar[bool] = True
     """False where the members may be those of an earlier day, so that a successor would be logged as having left."""
 
