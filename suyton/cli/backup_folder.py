@@ -17,7 +17,7 @@ MAIN_DATABASE = "register"
 NAME_FORMAT = "%Y-%m-%dT%H-%M-%S"
 PART_NAME = re.compile(rf"{MAIN_DATABASE}|engine-\d+")
 ABOUT = "about.txt"
-"""Also holds the hashes, because release 1.0.0 refuses to restore a backup with any other file."""
+"""Describes the backup, and holds the hashes of its files."""
 
 
 @dataclass(frozen=True)

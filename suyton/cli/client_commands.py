@@ -65,7 +65,6 @@ def _token_file_path(environ: Mapping[str, str]) -> Path:
 
 
 def _language_file_path(environ: Mapping[str, str]) -> Path:
-    # A file of its own, because earlier releases refuse a token file with a third word.
     return Path(f"{_token_file_path(environ)}.lang")
 
 
@@ -298,7 +297,7 @@ def submit_nominations(ctx: ClientContext, files: Sequence[Path], again: bool) -
     )
     terminal.print_results(outcomes, "file", "stage", "case", rows=rows)
     for outcome in outcomes:
-        # A refusal has no receipt, and the receipt of an older service has no warnings.
+        # A refusal has no receipt.
         for warning in outcome.get("receipt", {}).get("warnings", ()):
             terminal.print_message(f"! {outcome['file']}: {warning['text']}")
     return REFUSED if any("refused" in outcome for outcome in outcomes) else DONE

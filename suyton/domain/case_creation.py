@@ -181,7 +181,7 @@ class Granting(Drafting):
     effective_on: date | None = None
     copies_to: tuple[Text, ...] = ()
     sent_back: Annotated[str, LookedUp] = ""
-    """The id of the earlier draft that prefilled the form. It is part of the released fingerprint of the request."""
+    """The id of the earlier draft that prefilled the form. It is part of the input hash that audit entries store."""
     endpoint = Endpoint("", "Send a draft decision for signature")
     example = {"award_id": "provincial_emulation_flag",
                "title": "Tặng Cờ thi đua của UBND tỉnh năm 2023", "nomination_ids": [EXAMPLE_ID],

@@ -104,7 +104,7 @@ def list_unsent_acts_of_sitting(sitting: Sitting, reserved_nominations: Sequence
         sitting, (case_id for case_id in reserved_ids if case_id not in listed_ids)
     )
 
-    # Release 1.0.0 let the office mark an item as withdrawn that its unit had not withdrawn.
+    # Sittings stored by 1.0.0 may mark an item as withdrawn that its unit has not withdrawn.
     set_aside_items = (
         replace(aside_item, way=Aside.PUT_OFF) if aside_item.way is Aside.WITHDRAWN else aside_item
         for aside_item in sitting.set_aside

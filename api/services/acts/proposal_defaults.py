@@ -116,7 +116,7 @@ def _fill_nominee(
 ) -> Candidature:
     """Link the candidature to its nominee's record; raise PossibleNamesake if the match is uncertain.
 
-    Older API clients, which send neither ``ask_about_namesakes`` nor identifying details, get that error only if
+    API clients that send neither ``ask_about_namesakes`` nor identifying details get that error only if
     several records have the name.
     """
     if candidature.home_unit_id == candidature.unit_id:

@@ -98,7 +98,7 @@ class CertificateActs:
     def _iter_old_and_new_crl_paths(self, crl_signers: Sequence[x509.Certificate]) -> Iterator[tuple[str, str]]:
         for stored_path, file in self.database.province_settings.list_uploaded_files().items():
             if stored_path.startswith(f"{CRLS}/"):
-                # An unreadable file, or one with several lists that a release stored whole, keeps its place.
+                # An unreadable file, or an older upload with several lists in one file, keeps its place.
                 with suppress(AuthorityUnreadable, ValueError), self.store.open(file.sha256) as content:
                     (crl_file,) = split_authority_file(content.read(), file.name, crl_signers)
                     yield stored_path, crl_file.path

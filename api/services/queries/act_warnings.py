@@ -1,4 +1,4 @@
-"""Tells a program what a page would have warned of, or refused although earlier releases of the API accepted it."""
+"""Tells a program what a page would have warned of, or would have refused although the API accepts it."""
 
 from dataclasses import dataclass
 

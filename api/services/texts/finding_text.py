@@ -19,7 +19,7 @@ def format_refusal_facts(wording: Wording, language: Language, facts: Mapping[st
         codes = facts["allowed"].split(", ")
         formatted_facts["allowed"] = ", ".join(wording.get_label(language, vocabulary, code) for code in codes)
     if "issuer" in facts and "cause" not in facts:
-        # An earlier version's certificate_untrusted names no cause.
+        # Older stored facts of `certificate_untrusted` name no cause.
         formatted_facts |= {"cause": "unspecified", "authority": facts["issuer"]}
     if "findings" in facts:
         formatted_facts["findings"] = "".join(format_findings(wording, language, facts["findings"])[:1])

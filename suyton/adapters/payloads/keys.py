@@ -19,7 +19,7 @@ KEY_BYTES = 32
 """AES-256 (NIST FIPS 197)."""
 FILE_HEADER = "# Keys of Suy Tôn's Temporal payloads. Keep a copy apart: without them no case can go on.\n"
 USED_KEYS_COMMENT = "# Keys that have encrypted:"
-"""Tells replaced keys from added ones, which their order cannot. Earlier releases neither wrote nor read it."""
+"""Tells replaced keys from added ones, which their order cannot. Older key files lack it."""
 
 
 class KeysFault(SettingsFault):

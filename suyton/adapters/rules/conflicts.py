@@ -1,7 +1,7 @@
 """Finds rules that are valid singly but cannot take effect together.
 
 A conflict refuses a change by page or API, and fails ``suyton rules check``. It does not stop the
-service from starting, because releases before 1.2.0 accepted such rules.
+service from starting, because rules stored before 1.2.0 may conflict.
 """
 
 import re

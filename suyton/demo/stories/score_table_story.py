@@ -47,7 +47,7 @@ TABLE_VERSION = 1
 
 
 def adopt_score_table(player: StoryPlayer, script: RoundScript, table: Json) -> bool:
-    """Adopt the score table; return False if an earlier release already scored this round by totals."""
+    """Adopt the score table; return False if the round is scored by totals, as in older demonstration folders."""
     round_ = player.fetch_json(script.leader_login, f"/rounds/{script.id}")
     if not round_["table"] and any(unit_score["self_score"] for unit_score in round_["scores"]):
         return False

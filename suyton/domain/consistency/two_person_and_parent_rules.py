@@ -1,6 +1,6 @@
 """Check who really acted: two people where two are needed, and what parent units did for the units under them.
 
-Version 1.1 did not record that a role was inherited, so that is derived from the appointments and the unit changes.
+Entries of 1.1 do not say that a role was inherited, so that is derived from the appointments and the unit changes.
 """
 
 from collections.abc import Collection, Iterable, Iterator, Mapping
@@ -173,7 +173,8 @@ def list_parent_acts(
     for act in acts:
         actor = Actor(act.account_id, name="", appointments=tuple(appointments_by_account_id.get(act.account_id, ())))
         own_unit_ids = actor.scopes(Role.UNIT_OFFICER, act.at)
-        if own_unit_ids and act.unit_id not in own_unit_ids:  # the national portal acts without an appointment
+        # Entries that the public-service portal wrote before 2.0.0 have an author without an appointment.
+        if own_unit_ids and act.unit_id not in own_unit_ids:
             derived_appointments = derive_unit_roles(actor.appointments, timeline.advance_to(act.id))
             author = replace(actor, appointments=derived_appointments)
             if not author.without_inherited_roles().holds(Role.UNIT_OFFICER, act.unit_id, act.at):

@@ -74,7 +74,7 @@ def _with_corrected_line(after: Recipient, before: Recipient, corrected_details:
     may_add_unit = corrected_details.changes_workplace or corrected_details.changes_printed_details
     after = after.with_updated_line(omits_unit=not (may_add_unit or before.line.mentions_proposer(before.unit_name)))
 
-    # A person's name says nothing of the words after it, which an earlier release may have built otherwise.
+    # A person's name says nothing of the words after it, which older decisions store in another form.
     changes_only_name = (after.particulars, after.unit_name) == (before.particulars, before.unit_name)
     if after.printed_line and changes_only_name and after.subject_kind is SubjectKind.INDIVIDUAL:
         return replace(after, printed_line=replace(after.printed_line, details=before.details))

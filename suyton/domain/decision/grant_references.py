@@ -53,7 +53,7 @@ def sync_change_with_grant(amendment: Decision, grant: Decision, amendments: Ite
             recipient,
             is_outsider=awardee.is_outsider,
             printed_line=awardee.printed_line,
-            # A draft of an earlier release lacks this, and must still agree with its grant.
+            # A draft stored without a printed line lacks this, and must still agree with its grant.
             corrected_by=_list_correction_numbers(other_amendments, awardee) if awardee.printed_line else (),
             corrected_line=_choose_corrected_line(recipient, awardee)
             if amendment.kind is DecisionKind.CORRECT
@@ -97,7 +97,7 @@ def _list_correction_numbers(amendments: Iterable[Decision], recipient: Recipien
 def check_change_matches_grant(amendment: Decision, grant: Decision, amendments: Iterable[Decision]) -> None:
     """Raise GrantChanged if a correction or cancellation describes an outdated grant."""
     synced_amendment = sync_change_with_grant(amendment, grant, amendments)
-    if amendment.refers_to_day is None:  # an earlier version stored only the number
+    if amendment.refers_to_day is None:  # older decisions store only the number
         is_current = amendment.refers_to_number == grant.number
     else:
         is_current = _extract_cited_grant_details(amendment) == _extract_cited_grant_details(synced_amendment)

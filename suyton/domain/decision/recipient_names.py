@@ -30,7 +30,7 @@ def rename_recipients(
             renamed_recipient = replace(
                 renamed_recipient, name=names_by_id.get(recipient.nomination_id) or recipient.name
             )
-        # A draft keeps its line, which an earlier release may have built otherwise, until a part of it changes.
+        # A draft keeps its line, which older drafts store in another form, until a part of it changes.
         is_renamed = (renamed_recipient.name, renamed_recipient.unit_name) != (recipient.name, recipient.unit_name)
         renamed_recipients.append(renamed_recipient.with_updated_line() if is_renamed else renamed_recipient)
     return tuple(renamed_recipients)

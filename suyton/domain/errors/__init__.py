@@ -2,7 +2,7 @@
 
 An error carries the ``facts`` that fill its message. The message is in ``suyton/wording`` under
 ``error.<code>``, in both languages; the code is the class name in snake case, unless a renamed
-class keeps its released ``code``. The base class says what the user can do about the error, and
+class keeps its published ``code``. The base class says what the user can do about the error, and
 determines the HTTP status.
 
 Each module holds the errors of one subject. Import them from this package.

@@ -68,7 +68,7 @@ class Candidature:
     attempt: int = 1
     """One more for each earlier case of this id that was cancelled for the office's error, or is for another period."""
     keeps_long_id: bool = False
-    """True if the case already exists, from a release that did not shorten ids."""
+    """True if the case is already stored under an id that was not shortened."""
     is_school_year: bool | None = field(default=None, metadata=HASHED_IF_SET)
     """Whether a year of merit is the school year that ends in it; None leaves that to the kind of the nominee's unit."""
     nominated_name: str | None = field(default=None, metadata=HASHED_IF_SET)
@@ -271,7 +271,7 @@ def check_year_follows_achievement(candidature: Candidature, award: AwardRule, t
 def find_contradicting_year(case: Nomination) -> int | None:
     """Return the year that the achievement's dates imply, if the case has another year; otherwise None.
 
-    Only version 1.1 accepted such a case.
+    Only cases stored by 1.1 can have one.
     """
     if case.kind not in KINDS_DATED_BY_LAST_DAY or not (case.achieved_to and case.proposed_at):
         return None

@@ -291,7 +291,7 @@ class Consultation(Part):
             return (
                 replace(self, answer=AgencyAnswer.LAPSED, answered_at=at, remark="", resumes=True) if lapses else self
             )
-        was_left_pending = before in CLOSED_STAGES and self.answer is AgencyAnswer.PENDING  # by version 1.4.0
+        was_left_pending = before in CLOSED_STAGES and self.answer is AgencyAnswer.PENDING  # states of 1.4.0
         return self.ask_again(at, rulebook) if self.resumes or was_left_pending else self
 
     def ask_again(self, at: datetime, rulebook: Rulebook) -> Self:
@@ -450,7 +450,7 @@ class Recovery:
         return self.artefact_returned and not self.money_left_vnd
 
 
-# Reasons that workflows store on a case. A replayed workflow writes them again, so these texts must
+# Reasons that workflows store on a case. Stored states are recognised by these texts, so they must
 # not change. Users read the versions under ``retold`` in ``suyton/wording``.
 
 NOT_TOP_SCORER = (

@@ -35,7 +35,7 @@ def start_stage_clock(stage: NominationStage, at: datetime, rulebook: Rulebook) 
 
 
 def has_lost_deadline(case: Nomination, rulebook: Rulebook) -> bool:
-    """Return whether the case lacks the time limit of its stage, as after going back under version 1.4.0 or earlier."""
+    """Return whether the case lacks the time limit of its stage, as states stored before 1.5.0 do after going back."""
     return case.due_at is None and case.clock_left is None and _find_stage_limit(case.stage, rulebook) is not None
 
 

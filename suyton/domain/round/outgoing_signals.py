@@ -133,7 +133,7 @@ def _build_placing_by_minutes(round_: BlocRound, paper_count: PaperCount, case: 
         return _build_nomination_act(round_, NominationAct.PLACE_BY_MINUTES, paper_count.reason)
     if case.is_held or case.is_returned_by_bloc:
         return _build_nomination_act(round_, NominationAct.PLACE_BY_MINUTES)
-    # A case that simply waits joins as it would online, under the audit tag that released programs know.
+    # A case that simply waits joins as it would online, under the same audit tag.
     if case.stage is NominationStage.AWAITING_FRESH_BALLOT:
         return _build_fresh_ballot_act(round_)
     return _build_nomination_act(round_, NominationAct.PLACE_ON_SLATE)

@@ -29,7 +29,7 @@ class ResultCause(StrEnum):
     DISPLACED = "displaced"
     """The award is for the bloc's leader, and its unit does not lead."""
     UNRECORDED = "unrecorded"
-    """An earlier release counted its ballot, and kept no record of it."""
+    """The round's state is an older one, without a record of its ballot."""
 
 
 @dataclass(frozen=True)

@@ -159,7 +159,7 @@ class Allowance(AllowanceTerms):
 
     @property
     def is_binding(self) -> bool:
-        """True if exceeding it can refuse an act. A rule pack's allowances only warn, for older clients' sake."""
+        """True if exceeding it can refuse an act. A rule pack's allowances only warn."""
         return self.if_exceeded is not IfExceeded.WARN
 
     @property

@@ -124,7 +124,7 @@ class Exemplars(Queries):
                 lifecycle.check_nomination_awarded(case)
 
             entries = [sealed_entry.entry for sealed_entry in read_chain_entries(session, chain)]
-            # Earlier releases kept withdrawals in the audit log only.
+            # Older exemplars have their withdrawals only in the audit log.
             exemplar = replace(exemplar, withdrawn=consents.list_withdrawn_consents(entries))
 
             step = request.validate_and_apply(exemplar, act, rulebook)

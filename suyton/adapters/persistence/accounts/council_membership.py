@@ -98,7 +98,7 @@ def _list_letters(session: Session) -> Iterator[tuple[str, datetime]]:
     for chain, recorded_at, details in session.execute(query).all():
         if STAND_IN_ACCOUNT_FACT in details:
             yield details[STAND_IN_ACCOUNT_FACT], recorded_at
-        elif (sitting := _read_sitting(session, chain)).body is Station.COUNCIL:  # 1.3.0 logged only the name
+        elif (sitting := _read_sitting(session, chain)).body is Station.COUNCIL:  # 1.3.0's entries have no id
             yield from (
                 (stand_in.account_id, recorded_at)
                 for stand_in in sitting.stand_ins

@@ -136,9 +136,9 @@ def _lock_number_series(session: Session, series: NumberSeries) -> int:
 
 
 def _find_last_number_including_legacy(session: Session, series: NumberSeries, last_number: int) -> int:
-    """Return ``last_number``, or the highest golden-book number that an earlier version used without storing it.
+    """Return ``last_number``, or the highest golden-book number that an older decision uses without storing it.
 
-    Earlier versions stored no number unless the clerk typed one, and such a decision's certificates count from 1.
+    The certificates of a decision without stored numbers count from 1.
     A grant's ``names`` is its number of recipients.
     """
     table = DecisionRow
@@ -163,7 +163,7 @@ def _release_golden_numbers(session: Session, series: NumberSeries, decision: De
     numbers = [recipient.golden_number for recipient in decision.current_recipients if recipient.golden_number]
     last_number = _lock_number_series(session, series)
 
-    # Earlier versions entered a number under the nomination's id alone.
+    # Older rows have a number under the nomination's id alone.
     case_ids = [recipient.nomination_id for recipient in decision.current_recipients]
     holder_ids = [*case_ids, *(_join_decision_nomination_ids(decision, case_id) for case_id in case_ids)]
     belongs_to_decision = NumberGivenRow.number.in_(numbers) & NumberGivenRow.decision_id.in_(holder_ids)

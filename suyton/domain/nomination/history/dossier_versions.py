@@ -119,7 +119,7 @@ class _DossierHistory:
         attachments_by_id = {_get_paper_id(paper): paper for paper in entry.attachments}
         self._papers_by_id |= attachments_by_id
 
-        # Version 1.1 attached the bloc's papers to the unit's resubmission too.
+        # A resubmission's entry of 1.1 has the bloc's papers attached too.
         attached_ids = attachments_by_id.keys() - self._ids_added_by_others
         added_ids = _select_ids_of_kind(attached_ids, entry.facts.get(ADDED_FACT))
         removed_ids = set(list_removed_papers(entry))
@@ -196,7 +196,7 @@ def _replace_papers(current_ids: set[PaperId], sent_ids: set[PaperId], attached_
     for kind in {kind for kind, _ in attached_ids}:
         new_ids = _select_ids_of_kind(attached_ids, kind)
         old_ids = _select_ids_of_kind(current_ids, kind)
-        # Version 1.1 attached every earlier file of a kind that the unit did not touch.
+        # An entry of 1.1 has every earlier file of a kind attached that the unit did not touch.
         is_untouched = old_ids <= new_ids <= sent_ids
         if not is_untouched:
             resulting_ids = (resulting_ids - old_ids) | new_ids

@@ -67,8 +67,7 @@ class RecordStandIn(WithCurrentSeats):
 
         member_seat = get_voting_seat(case, self.member_id, name=self.member_id)
         other_stand_ins = tuple(stand_in for stand_in in case.stand_ins if stand_in.member_id != self.member_id)
-        # Earlier releases made a stand-in take a member's role, so only a seat held since the convening
-        # (`first_seats`) bars one.
+        # In older data a stand-in holds a member's role, so only a seat held since the convening bars one.
         long_standing_member_ids = {seat.account_id for seat in case.first_seats if case.seat_of(seat.account_id)}
         other_seats = tuple(seat for seat in case.seats if seat.account_id != self.account_id)
         if self.account_id in {
@@ -264,7 +263,7 @@ class TakeBackSittingAct(OnSitting):
                 items_opened=case.items_opened,
                 numbered=case.numbered,
                 returned=case.returned,
-                # An earlier release may have stored ``before`` without these.
+                # Older states that were saved for an undo lack these.
                 asks_absent_only=case.asks_absent_only,
                 item_votes=tuple(
                     agenda_items.find_item_vote(case, vote.nomination_id) or vote for vote in before.item_votes

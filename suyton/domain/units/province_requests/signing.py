@@ -87,7 +87,7 @@ class EnterAuthority(OnProvinceSettings):
     file: File
     parts: Annotated[tuple[AuthorityPart, ...], LookedUp] = ()
     current_places: Annotated[Mapping[str, str], LookedUp] = field(default_factory=dict)
-    """Where each stored list would be placed today. A release placed it by name, or its signer was not yet known."""
+    """Where each stored list would be placed today. Older lists, and those of an unknown signer, are stored by name."""
 
     @property
     def attached_files(self) -> tuple[DocumentReference, ...]:
