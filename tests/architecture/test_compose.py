@@ -77,9 +77,9 @@ def test_the_service_of_the_regulation_is_all_there():
 
 @pytest.mark.parametrize("service", ["migrate", "worker", "api"])
 def test_every_setting_given_is_one_and_every_one_is_given(service):
-    assert {
-        name for name in load_compose()["services"][service]["environment"] if name.startswith("SUYTON_")
-    } == SETTINGS
+    given_names = {name for name in load_compose()["services"][service]["environment"] if name.startswith("SUYTON_")}
+    removed_names = {"SUYTON_PORTAL_FILE"} if service == "migrate" else set()  # which the start then names
+    assert given_names == SETTINGS | removed_names
 
 
 def test_a_setting_is_read_from_dot_env_unless_the_handbook_says_otherwise():
