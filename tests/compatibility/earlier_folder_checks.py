@@ -1,12 +1,12 @@
 """The steps and checks for what only some releases left in their folders, which ``test_earlier_folder.py`` lists."""
 
-import sqlite3
 import time
-from contextlib import closing
 from datetime import UTC, datetime
 
 from PIL import Image
+from sqlalchemy import text
 
+from suyton.adapters.persistence.database import Database
 from suyton.client import Suyton
 from suyton.domain.features.history_import.model import PER_RECORD_TAGS
 from tests.compatibility.answers.steps import CLERK, OFFICE, SIGNER, UNITS_BY_BLOC
@@ -165,16 +165,16 @@ def assert_draft_in_review_can_be_issued(staff):
     assert (decision["stage"], reviewers) == ("issued", [FIRST_REVIEWER, SECOND_REVIEWER]), decision
 
 
-def assert_import_adds_each_row_once(staff, home):
+def assert_import_adds_each_row_once(staff, database_url):
     path = f"/history-imports/{INTERRUPTED_IMPORT}"
     status = staff.player.wait_until_past_stages(OFFICE, path, {"history_importing"})
     row_count = IMPORTED_PEOPLE * len(IMPORTED_YEARS)
     assert status["stage"] == "history_imported", status
     assert (status["records_created"], status["facts_added"]) == (IMPORTED_PEOPLE, row_count), status
 
-    query = "SELECT name, year FROM facts JOIN subjects ON subjects.id = subject_id WHERE source = ?"
-    with closing(sqlite3.connect(home / "suyton.db")) as database:
-        rows = database.execute(query, (f"history_import:{INTERRUPTED_IMPORT}",)).fetchall()
+    query = text("SELECT name, year FROM facts JOIN subjects ON subjects.id = subject_id WHERE source = :source")
+    with Database.connect(database_url) as database, database.engine.connect() as connection:
+        rows = connection.execute(query, {"source": f"history_import:{INTERRUPTED_IMPORT}"}).all()
     assert len(rows) == len(set(rows)) == row_count, (len(rows), len(set(rows)))
 
 
