@@ -70,6 +70,12 @@ def test_a_mistake_in_a_service_is_noticed(service):
         check_against_schema(broken)
 
 
+def test_the_migration_sees_the_templates_that_the_worker_uses():
+    services = load_compose()["services"]
+    assert "SUYTON_TEMPLATES_DIR" in services["migrate"]["environment"]
+    assert {"./config:/etc/suyton:ro", "documents:/var/lib/suyton"} <= set(services["migrate"]["volumes"])
+
+
 def test_the_service_of_the_regulation_is_all_there():
     needed = {"postgres", "temporal", "temporal-ui", "migrate", "worker", "api"}
     assert needed <= set(load_compose()["services"])
