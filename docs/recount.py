@@ -32,8 +32,14 @@ def counted(document):
         choices += separate_choices.get(nomination_id, [])
         lines.append(_count_candidate(ballot, candidate, rules_by_award[candidate["award_id"]], choices, has_quorum))
 
-    for award_id, rule in rules_by_award.items():
-        within_quota([line for line in lines if line["award_id"] == award_id], rule, document)
+    for award in ballot["rules"]:
+        limited_lines = []
+        for line in lines:
+            if line["nomination_id"] in award.get("exempt_ids", ()):
+                line["is_exempt"] = True
+            elif line["award_id"] == award["award_id"]:
+                limited_lines.append(line)
+        within_quota(limited_lines, award["rule"], document)
     return lines
 
 
@@ -109,7 +115,7 @@ def _get_tie_result(rule):
 if __name__ == "__main__":
     with open(sys.argv[1], encoding="utf-8") as file:
         published_count = json.load(file)
-    if published_count["format"] not in (1, 2):
+    if published_count["format"] not in (1, 2, 3):
         print("This format is unknown; get a newer recount.py.")
         sys.exit(2)
     agrees = counted(published_count) == published_count["tally"]["lines"]

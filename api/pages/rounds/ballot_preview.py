@@ -33,8 +33,7 @@ class BallotPreview:
 
     @property
     def max_winners(self) -> int:
-        counts_and_quotas = ((len(section.candidates), section.rule.quota) for section in self.paper_sections)
-        return sum(count if quota is None else min(count, quota) for count, quota in counts_and_quotas)
+        return sum(section.max_winners for section in self.paper_sections)
 
     @property
     def votes_needed(self) -> list[tuple[int, int]]:
@@ -68,15 +67,11 @@ def build_ballot_preview(
     unstaffed_names = tuple(voter.name for voter in ballot.roll if voter.id not in staffed_unit_ids)
 
     sections = paper_parts(ballot.slate, ballot.rules)
-    contested_sections = [
-        section
-        for section in sections
-        if section.rule.quota is not None and section.rule.quota < len(section.candidates)
-    ]
+    contested_sections = [section for section in sections if section.is_contested]
     tied_groups = []
     for section in contested_sections:
         if section.rule.tie is TieRule.RANKING:
-            tied_groups += list_candidates_tied_by_score(round_, section.candidates)
+            tied_groups += list_candidates_tied_by_score(round_, section.competitors)
 
     return BallotPreview(
         ballot=ballot,

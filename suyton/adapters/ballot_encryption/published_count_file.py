@@ -14,7 +14,7 @@ from suyton.domain.audit import to_canonical_json
 from suyton.domain.ballot.published_count import PublishedCount
 from suyton.domain.hashing import hash_text
 
-FORMATS = (1, 2)
+FORMATS = (1, 2, 3)
 MEDIA_TYPE = "application/json"
 
 _COUNT_ADAPTER = TypeAdapter(PublishedCount)

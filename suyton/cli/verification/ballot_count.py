@@ -48,6 +48,9 @@ class CountPrinter:
         for award_rule in ballot.rules:
             if award_rule.rule.quota is not None:
                 yield f"  {self.format_message('quota', award=award_rule.award_id, quota=award_rule.rule.quota)}"
+        for candidate_tally in published_count.tally.lines:
+            if candidate_tally.is_exempt:
+                yield f"  {self.format_message('exempt', name=candidate_tally.unit_name)}"
         for candidate_recount in recount.lines:
             text = format_candidate_recount(self._wording, self._language, ballot, candidate_recount)
             yield f"{_format_check_mark(candidate_recount.holds)} {text}"

@@ -49,6 +49,8 @@ class AwardBallotRule:
 
     award_id: str
     rule: BallotRule
+    exempt_ids: tuple[str, ...] = ()
+    """The nominations that the quota does not limit, such as an upheld complainant's beside annulled results."""
 
 
 @dataclass(frozen=True)
@@ -224,6 +226,12 @@ class TallyLine:
     """The number of voters who are recused because the nomination is their own."""
     electorate: int = 0
     """The electorate of that second ballot, if the members have changed since the first; otherwise 0."""
+    is_exempt: bool = False
+    """Whether the ballot exempts the candidate from its quota, so that they take none of its places."""
+
+    def competes_for(self, award_id: str) -> bool:
+        """Return whether the candidate needs a place in this award's quota."""
+        return self.award_id == award_id and not self.is_exempt
 
 
 @dataclass(frozen=True)
@@ -383,6 +391,7 @@ def _tally_candidate(ballot: Ballot, candidate: Candidate, choices: Sequence[Cho
         needed=votes_needed,
         result=result,
         recused=ballot.recused(candidate),
+        is_exempt=any(candidate.nomination_id in award_rule.exempt_ids for award_rule in ballot.rules),
     )
 
 
@@ -400,7 +409,7 @@ def _apply_quota(
     passed_tallies = [
         candidate_tally
         for candidate_tally in candidate_tallies
-        if candidate_tally.award_id == award_id and candidate_tally.result is LineResult.CARRIED
+        if candidate_tally.competes_for(award_id) and candidate_tally.result is LineResult.CARRIED
     ]
     if len(passed_tallies) <= quota:
         return candidate_tallies
@@ -449,6 +458,21 @@ class BallotPaperSection:
     award_id: str
     rule: BallotRule
     candidates: tuple[Candidate, ...]
+    exempt_ids: tuple[str, ...] = ()
+
+    @property
+    def competitors(self) -> list[Candidate]:
+        """The candidates whom the quota limits."""
+        return [candidate for candidate in self.candidates if candidate.nomination_id not in self.exempt_ids]
+
+    @property
+    def max_winners(self) -> int:
+        surplus = 0 if self.rule.quota is None else max(0, len(self.competitors) - self.rule.quota)
+        return len(self.candidates) - surplus
+
+    @property
+    def is_contested(self) -> bool:
+        return self.max_winners < len(self.candidates)
 
     @property
     def max_yes_votes(self) -> int | None:
@@ -463,11 +487,12 @@ class BallotPaperSection:
 def split_paper_by_award(
     slate: Sequence[Candidate], rules: Sequence[AwardBallotRule]
 ) -> tuple[BallotPaperSection, ...]:
-    rules_by_award_id = {award_rule.award_id: award_rule.rule for award_rule in rules}
+    award_rules_by_id = {award_rule.award_id: award_rule for award_rule in rules}
     sections = []
     for award_id in dict.fromkeys(candidate.award_id for candidate in slate):
         candidates = tuple(candidate for candidate in slate if candidate.award_id == award_id)
-        sections.append(BallotPaperSection(award_id, rules_by_award_id[award_id], candidates))
+        award_rule = award_rules_by_id[award_id]
+        sections.append(BallotPaperSection(award_id, award_rule.rule, candidates, award_rule.exempt_ids))
     return tuple(sections)
 
 

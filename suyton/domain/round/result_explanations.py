@@ -110,11 +110,13 @@ def _find_result_cause(
     """
     if ballot is None:
         return ResultCause.UNRECORDED
+    if candidate_tally.is_exempt:
+        return _CAUSE_BY_KIND[ballot.kind]
 
     # The peers are all who passed the threshold for this award with the candidate's number of votes.
     peer_results_at_count = {}
     for peer_tally in ballot.tally.lines:
-        has_equal_votes = peer_tally.award_id == candidate_tally.award_id and peer_tally.yes == candidate_tally.yes
+        has_equal_votes = peer_tally.competes_for(candidate_tally.award_id) and peer_tally.yes == candidate_tally.yes
         if has_equal_votes and peer_tally.result is not LineResult.BELOW_THRESHOLD:
             peer_results_at_count[peer_tally.nomination_id] = peer_tally.result
     tied_ids = [case_id for case_id, result in peer_results_at_count.items() if result in OPEN_TIE_RESULTS]

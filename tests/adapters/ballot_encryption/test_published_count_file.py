@@ -67,7 +67,7 @@ BROKEN: list[tuple[str, bytes]] = [
     ("(file)", b'{"format": ' + b"9" * 5_000 + b"}"),
     ("(file)", b'{"format": 1, "title": "\\ud800"}'),
     ("format", b"{}"),
-    ("format", _changed(lambda count: count.update(format=3))),
+    ("format", _changed(lambda count: count.update(format=4))),
     ("format", _changed(lambda count: count.update(format=True))),
     ("title", b'{"format": 1, "title": "a", "title": "b"}'),
     ("NaN", b'{"format": NaN}'),

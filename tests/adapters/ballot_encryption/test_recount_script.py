@@ -59,6 +59,7 @@ def test_every_key_of_a_file_is_named_in_the_page():
 SHARES = st.tuples(st.integers(1, 6), st.integers(1, 6), st.booleans()).map(
     lambda given: Ratio(min(given[:2]), max(given[:2]), given[2])
 )
+IS_EXEMPT = st.sampled_from((False, False, False, True))
 
 
 @st.composite
@@ -80,6 +81,9 @@ def counts(draw: Any) -> PublishedCount:
                 tie=draw(st.sampled_from(TieRule)),
                 second_ballots=draw(st.integers(0, 1)),
                 recusal=draw(st.sampled_from(Recusal)),
+            ),
+            exempt_ids=tuple(
+                candidate.nomination_id for candidate in slate if candidate.award_id == award_id and draw(IS_EXEMPT)
             ),
         )
         for award_id in "ab"
