@@ -4,7 +4,7 @@ import secrets
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 from datetime import UTC, datetime
-from functools import partial
+from functools import partial, reduce
 
 from api.services.acts.printable_text_checks import check_printable
 from api.services.files import FileAccess
@@ -35,7 +35,7 @@ from suyton.domain.decision.grant_references import sync_change_with_grant
 from suyton.domain.decision.issuing import LOOKUP_CODE_ALPHABET, LOOKUP_CODE_LENGTH
 from suyton.domain.decision.requests import NamedCases, check_draft_nominations
 from suyton.domain.decision.signers import check_not_drafted_by_signer, check_signer_has_authority, get_current_signer
-from suyton.domain.decision.state import Decision, Recipient
+from suyton.domain.decision.state import Decision
 from suyton.domain.movement.name_evasion_checks import with_current_movement_name
 from suyton.domain.nomination.acts_from_other_cases import build_ballot_candidate, check_ready_for_sitting
 from suyton.domain.nomination.state import Nomination
@@ -165,17 +165,20 @@ class ListCaseBuilder:
 
     def _build_award_decision_case(self, sent_act: SentAct, opening: Granting) -> DecisionCase:
         nominations = sort_by_subject_kind(self.get_nominations_in_order(opening.nomination_ids))
-        recipients = self._build_cited_recipients(nominations)
         draft = self._build_empty_decision(sent_act, opening, opening.award_id, nominations[0].province_id)
-        draft = replace(draft, recipients=recipients, kind=choose_grant_or_forward(nominations), **opening.terms)
+        draft = replace(draft, kind=choose_grant_or_forward(nominations), **opening.terms)
+        draft = self._with_cited_recipients(draft, nominations)
         self.get_nominations_in_order(opening.nomination_ids, draft.province_id)  # raises for another province's
 
         workflow_input = self._check_draft_and_assign_signer(sent_act, draft, NamedCases(tuple(nominations)))
         self._database.final_checks.check_next_step(draft)
         return workflow_input
 
-    def _build_cited_recipients(self, nominations: Sequence[Nomination]) -> tuple[Recipient, ...]:
-        """Build a draft's recipients, each with the current name of its record and with its citation."""
+    def _with_cited_recipients(self, draft: Decision, nominations: Sequence[Nomination]) -> Decision:
+        """Give a draft its recipients, each with the current name of its record and with its citation.
+
+        A citation from an earlier draft brings its authors, who may not review this draft either.
+        """
         entries_by_chain = self._queries.map_entries_by_chain([case.chain for case in nominations], CITATION_TAGS)
         entries_by_case_id = {case.id: entries_by_chain.get(case.chain, ()) for case in nominations}
         earlier_citations_by_case_id = map_worded_citations(self._queries, entries_by_case_id)
@@ -186,7 +189,7 @@ class ListCaseBuilder:
         recipients = []
         for recipient, case in zip(build_recipients(nominations), nominations, strict=True):
             if case.id in earlier_citations_by_case_id:
-                citation, _draft = earlier_citations_by_case_id[case.id]
+                citation = earlier_citations_by_case_id[case.id].text
             else:
                 citation = format_appraised_citation(
                     with_current_movement_name(case, movements),
@@ -196,7 +199,11 @@ class ListCaseBuilder:
                 )
             name = names_by_case_id.get(case.id, recipient.name)
             recipients.append(replace(recipient, name=name, merit=citation).with_updated_line())
-        return tuple(recipients)
+
+        review = draft.review
+        for earlier_citation in earlier_citations_by_case_id.values():
+            review = reduce(DraftReview.with_author, earlier_citation.authors, review)
+        return replace(draft, recipients=tuple(recipients), review=review)
 
     def _build_amending_decision_case(self, sent_act: SentAct, opening: Correction | Cancellation) -> DecisionCase:
         award_decision = self._queries.get_decision(opening.decision_id)

@@ -214,9 +214,9 @@ def _map_readable_citations(
     entries_by_case_id = {case.id: entries_by_chain.get(case.chain, ()) for case in undrafted_cases}
 
     citations_by_case_id = {}
-    for case_id, (citation, draft) in map_worded_citations(queries, entries_by_case_id).items():
-        if may_read_decision(visibility, draft):
-            citations_by_case_id[case_id] = citation
+    for case_id, citation in map_worded_citations(queries, entries_by_case_id).items():
+        if may_read_decision(visibility, citation.draft):
+            citations_by_case_id[case_id] = citation.text
     return citations_by_case_id
 
 

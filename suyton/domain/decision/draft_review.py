@@ -42,7 +42,7 @@ class DraftReview:
     steps: tuple[ReviewStep, ...] = ()
     """The bodies that review the draft, in order."""
     author_ids: tuple[str, ...] = ()
-    """The accounts that drafted or reworded it, and so do not review it. Empty if there are no steps."""
+    """The accounts that drafted it or worded a citation in it, and so do not review it. Empty if there are no steps."""
     is_sent_back: bool = False
     """Whether a reviewer sent the draft back."""
 

@@ -38,6 +38,7 @@ class ReviewChecks:
         self._listed_body_ids: list[str] = []
         self._reviews_by_chain: dict[str, Review] = {}
         self._remarks: set[str] = set()
+        self._authors_by_case_and_citation: dict[tuple[str, str], set[str]] = {}
 
     def check_act(self, turn: Turn) -> Findings:
         """Enter an accepted act, and check it against the acts before it."""
@@ -46,10 +47,16 @@ class ReviewChecks:
         if step.move == "province.choose_reviewing_bodies":
             self._listed_body_ids = list(step.body.get("reviewer_body_ids", ()))
         elif step.move in _DRAFTING_MOVES:
-            self._reviews_by_chain[chain] = Review(self._listed_body_ids, self._list_people(turn))
+            author_ids = self._list_people(turn) | self._list_earlier_authors(chain)
+            self._reviews_by_chain[chain] = Review(self._listed_body_ids, author_ids)
         elif step.move == "decision.word_merit":
             self._reviews_by_chain[chain].clearances.clear()
             self._reviews_by_chain[chain].author_ids |= self._list_people(turn)
+            for recipient in self._view.states[chain].current_recipients:
+                if recipient.nomination_id in (step.body.get("nomination_ids") or [recipient.nomination_id]):
+                    self._authors_by_case_and_citation[recipient.nomination_id, recipient.merit] = self._list_people(
+                        turn
+                    )
         elif step.move in _REVIEWING_MOVES:
             yield from self._check_review(turn, self._reviews_by_chain[chain])
         elif step.move in _SIGNING_MOVES:
@@ -60,6 +67,13 @@ class ReviewChecks:
         """List who acted, and whom they stood in for."""
         entry = self._view.find_entry(turn.answer)
         return {turn.step.login, entry.facts.get(IN_PLACE_OF_FACT, "")} - {""}
+
+    def _list_earlier_authors(self, chain: str) -> set[str]:
+        """List who worded, in earlier drafts, the citations with which this award's draft begins."""
+        draft = self._view.states[chain]
+        recipients = draft.recipients if draft.kind.is_grant_or_forward else ()
+        keys = [(recipient.nomination_id, recipient.merit) for recipient in recipients]
+        return set().union(*(self._authors_by_case_and_citation.get(key, ()) for key in keys))
 
     def _check_review(self, turn: Turn, review: Review) -> Findings:
         step = turn.step
