@@ -21,7 +21,7 @@ class SignIn(RequestBody):
 
 
 class TokenWanted(RequestBody):
-    """A token's name and restrictions. Without ``days`` it never expires."""
+    """A token's name and restrictions."""
 
     name: Name = "API"
     days: Annotated[int, Field(ge=1, le=3650)] | None = None
@@ -30,7 +30,7 @@ class TokenWanted(RequestBody):
 
 
 class ProgramSignIn(TokenWanted):
-    """A request for a token with which an API client acts for this person."""
+    """A request for a token with which an API client acts for this person. Without ``days`` it lasts 90 days."""
 
     login: Line
     password: Password
@@ -39,7 +39,7 @@ class ProgramSignIn(TokenWanted):
 
 
 class ProgramJoining(TokenWanted):
-    """A request for a service account's first token, by its invitation link."""
+    """A request for a service account's first token, by its invitation link. Without ``days`` it never expires."""
 
     link: Line
 

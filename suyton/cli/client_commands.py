@@ -37,8 +37,6 @@ TOKEN_FILE_VARIABLE = "SUYTON_CLIENT_FILE"  # noqa: S105 (the name of an environ
 ADDRESS = "SUYTON_CLIENT_ADDRESS"
 GROUP_AND_OTHER_BITS = 0o077
 LATEST_ENTRIES = 50
-TOKEN_DAYS = 90
-"""The lifetime of a person's token. A service account's lasts until it gets a new link."""
 
 
 class UsageFault(Exception):
@@ -133,7 +131,8 @@ def _read_url_and_token(ctx: ClientContext) -> tuple[str, str]:
 
 @client_command
 @click.argument("login", help="A username, or an invitation link for a service account.")
-def sign_in(ctx: ClientContext, login: str) -> int:
+@click.option("--days", type=int, help="How long the token lasts. Default: 90, or for ever for a service account.")
+def sign_in(ctx: ClientContext, login: str, days: int | None) -> int:
     link_url, join_path, _ = login.partition("/join/")
     service_url = ctx.url or (link_url if join_path else ctx.environ.get(ADDRESS)) or LOCAL_URL
     terminal = ctx.terminal
@@ -145,12 +144,12 @@ def sign_in(ctx: ClientContext, login: str) -> int:
         body = {"link": login}
     else:
         path = "/tokens"
-        body = {"login": login, "days": TOKEN_DAYS}
+        body = {"login": login}
         body["password"] = _read_secret(terminal.format_message("password"))
 
     with ServiceConnection(service_url) as connection:
         headers = {"Accept-Language": ctx.language}
-        response = connection.send("POST", path, json=body | {"name": "suyton"}, headers=headers)
+        response = connection.send("POST", path, json=body | {"name": "suyton", "days": days}, headers=headers)
 
     token_file.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
     token_file.unlink(missing_ok=True)

@@ -6,6 +6,7 @@ A test's province is its own, and has the people of tests/seed-data.md and no ca
 import asyncio
 import threading
 from collections import Counter
+from datetime import UTC, datetime, timedelta
 
 import httpx
 import pytest
@@ -216,3 +217,19 @@ async def test_a_read_only_token_may_run_a_what_if_query(client_without_temporal
     answer = await client_without_temporal.post(f"{API}/tokens", json=credentials)
     reader = ApiClient(client_without_temporal, answer.json()["token"])
     assert read_problem(await reader.post_act("/what-if", {}))[0] == 422
+
+
+@pytest.mark.parametrize(("options", "days"), [({}, 90), ({"days": None}, 90), ({"days": 3650}, 3650)])
+async def test_a_persons_token_lasts_90_days_unless_they_ask_for_another_time(client_without_temporal, options, days):
+    token = (await client_without_temporal.post(f"{API}/tokens", json=UNIT | options)).json()
+    lifetime = datetime.fromisoformat(token["expires_at"]) - datetime.fromisoformat(token["created_at"])
+    assert lifetime == timedelta(days=days)
+
+
+async def test_an_expired_token_is_told_how_to_get_a_new_one(client_without_temporal, sqlite_database):
+    now = datetime.now(UTC)
+    secret, _ = sqlite_database.credentials.issue_token(UNIT["login"], "old", now - timedelta(days=90), now)
+    headers = {"Authorization": f"Bearer {secret}", "Accept-Language": "en"}
+    answer = await client_without_temporal.get(f"{API}/me", headers=headers)
+    assert read_problem(answer) == (401, "not_signed_in")
+    assert all(words in answer.json()["detail"] for words in ("token has expired", "POST /api/v1/tokens", "sign-in"))
