@@ -2,7 +2,7 @@
 
 from typing import Annotated
 
-from fastapi import APIRouter, Depends, Query, Request
+from fastapi import APIRouter, Depends, Query
 from pydantic import AwareDatetime
 
 from api.routes.paging import RequestedPage
@@ -12,8 +12,6 @@ from api.schemas.responses import Listed
 from api.web.container import CaseQueriesDep
 from api.web.openapi_responses import describe_list
 from api.web.route_classes import JsonRoute
-from api.web.unknown_params import NOT_FILTERS
-from api.web.validation_errors import EMPTY_ID_MESSAGE, build_validation_error
 from suyton.adapters.persistence.history.entry_filters import HistoryFilter
 from suyton.domain.audit import SealedEntry
 
@@ -21,7 +19,6 @@ router = APIRouter(tags=["work"], route_class=JsonRoute)
 
 
 def build_audit_filter(
-    request: Request,
     visibility: CallerVisibility,
     queries: CaseQueriesDep,
     noun: str = "",
@@ -39,9 +36,6 @@ def build_audit_filter(
     before: AwareDatetime | None = None,
     signer_id: str = "",
 ) -> HistoryFilter:
-    # A generated client sends every filter, the unused ones empty.
-    if not nomination_id and request.query_params.keys() - NOT_FILTERS == {"nomination_id"}:
-        raise build_validation_error(EMPTY_ID_MESSAGE, "query", "nomination_id")
     filters = HistoryFilter(
         case_type=noun,
         unit_id=unit_id,

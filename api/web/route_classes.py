@@ -14,21 +14,15 @@ from fastapi.routing import APIRoute
 from starlette.concurrency import run_in_threadpool
 
 from api.web.container import end_read_snapshot
+from api.web.query_params import reject_conflicting_values, reject_empty_ids, reject_unknown_params
 from api.web.translated_reasons import translate_response
-from api.web.unknown_params import (
-    IGNORED_HEADER,
-    MIN_SIMILARITY,
-    format_ignored_header,
-    list_empty_ids,
-    list_ignored_values,
-    reject_conflicting_filters,
-    reject_misleading_params,
-)
 from api.web.validation_errors import reject_oversized_json_collections
 
 API_PREFIX = "/api/v1"
 JSON_PATH_PREFIXES = ("/api/", "/health/", "/codec/")
 MAX_COMPARED_PATH_LENGTH = 300
+MIN_SIMILARITY = 0.75
+"""How like an operation's path a wrong one must be, for its refusal to suggest that path."""
 
 
 class SnapshotRoute(APIRoute):
@@ -60,23 +54,25 @@ class JsonRoute(SnapshotRoute):
             param.alias for param in params if _is_collection_type_hint(param.field_info.annotation)
         }
 
+    @cached_property
+    def _names_with_default(self) -> frozenset[str]:
+        params = get_flat_params(self.dependant)
+        return self._single_valued_names - {
+            param.alias for param in params if param.field_info.is_required() or param.field_info.default is None
+        }
+
     def get_route_handler(self) -> Callable[[Request], Coroutine[Any, Any, Response]]:
         handle = super().get_route_handler()
 
         async def check_and_handle(request: Request) -> Response:
             if self.body_field and "json" in request.headers.get("content-type", ""):
                 await reject_oversized_json_collections(request)
-            if unknown_names := [name for name in request.query_params if name not in self.query_param_names]:
-                names_elsewhere = {name for route in get_json_routes(request) for name in route.query_param_names}
-                reject_misleading_params(request, unknown_names, self.query_param_names, names_elsewhere)
-            reject_conflicting_filters(request, self._single_valued_names)
+            reject_unknown_params(request, self.query_param_names)
+            reject_conflicting_values(request, self._single_valued_names)
+            reject_empty_ids(request, self._names_with_default)
 
             response = await handle(request)
             translate_response(request, response)
-            empty_id_names = list_empty_ids(request, self.query_param_names)
-            ignored_names = unknown_names + empty_id_names + list_ignored_values(request)
-            if ignored_names:
-                response.headers[IGNORED_HEADER] = format_ignored_header(ignored_names)
             return response
 
         return check_and_handle
