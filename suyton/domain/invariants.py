@@ -36,6 +36,7 @@ class Invariant(StrEnum):
     NOTHING_UNSEEN = "nothing_unseen"
     DEADLINE_FOLLOWS_STAGE = "deadline_follows_stage"
     ONLY_LEADERS = "only_leaders"
+    FACTS_FOLLOW_APPRAISAL = "facts_follow_appraisal"
 
     @property
     def description(self) -> str:
@@ -77,6 +78,7 @@ _STATEMENTS = {
     Invariant.NO_DEAD_END: "Every open case awaits somebody, and every task can be done.",
     Invariant.DEADLINE_FOLLOWS_STAGE: "A case has the time limit of its stage, by whichever way it got there, unless a hold pauses it.",
     Invariant.ONLY_LEADERS: "An award whose rules require leading the bloc goes only to a unit that leads it by the adopted scores.",
+    Invariant.FACTS_FOLLOW_APPRAISAL: "The facts that an appraiser confirms with a pass count while that pass stands, and only then.",
     Invariant.OUTCOME_ANNOUNCED: "Every outcome and every cancelled sitting has its notice.",
     Invariant.NOTICES_TRUE: (
         "No user's latest notice gives an outdated time, or asks them to sign a draft that has another signer."

@@ -35,6 +35,11 @@ REENTER_RECEIPT = (
     "the standing body enters the day of receipt again; after the appraisal, it first returns the dossier to the unit"
 )
 ANNUL_PAPER_VOTE = "the standing body cancels the council's result from paper, and the count is entered again"
+CONFIRM_AGAIN = (
+    "the standing body declares and confirms the fact on the nominee's record, or undoes the pass and passes again; "
+    "if the pass was not meant to confirm it, run `suyton repair accept`"
+)
+FINISH_APPRAISAL = "the standing body passes, returns or refuses the case, or strikes the fact"
 
 REMEDY_CODES = {
     REPAIR_DATA: "repair_data",
@@ -53,5 +58,7 @@ REMEDY_CODES = {
     REENTER_RECEIPT: "reenter_receipt",
     ANNUL_PAPER_VOTE: "annul_paper_vote",
     JUSTIFY_EXCESS: "justify_excess",
+    CONFIRM_AGAIN: "confirm_again",
+    FINISH_APPRAISAL: "finish_appraisal",
 }
 """Each remedy's translation key under ``[remedy]`` in ``suyton/wording``."""

@@ -9,7 +9,7 @@ from datetime import datetime
 from functools import cached_property
 
 from suyton.domain.documents import DocumentReference
-from suyton.domain.errors import FactInvalid
+from suyton.domain.errors import ConditionNotOpen, FactInvalid
 from suyton.domain.nomination.appraisal import (
     Judgement,
     build_nomination_subject,
@@ -106,6 +106,26 @@ class OpenConditions:
 
         statements = {build_fact_key(fact.content) for fact in confirmed_facts if build_fact_code(fact.content) == key}
         return bool(key and statements) and statements == {build_fact_key(self.build_missing_fact(key, value))}
+
+    def select_facts_to_confirm(self, values_by_key: Mapping[str, str]) -> tuple[list[RecordedFact], dict[str, Fact]]:
+        """Return the declared facts that these keys name, and the missing ones by code; skip those already confirmed.
+
+        Raises:
+            ConditionNotOpen: a key is unknown, or its fact has been struck.
+            FactInvalid: a value does not fit its fact.
+        """
+        declared_facts = []
+        missing_facts = {}
+        for key, value in values_by_key.items():
+            if self.is_confirmed(key, value):
+                continue
+            if key in self.declared_facts:
+                declared_facts.append(self.declared_facts[key])
+            elif self.is_missing(key):
+                missing_facts[key] = self.build_missing_fact(key, value)
+            else:
+                raise ConditionNotOpen(key=key)
+        return declared_facts, missing_facts
 
     @property
     def evidence_for_new_facts(self) -> DocumentReference | None:

@@ -125,6 +125,8 @@ YEAR_PROCEDURE: Procedure[YearAct, YearStatus] = Procedure(
 )
 # fmt: on
 
+TAGS_BY_FACT_ACT = {transition.act: transition.tag for transition in PROCEDURE.transitions}
+
 VALID_HONOUR_STATUSES = frozenset({FactStanding.CONFIRMED, FactStanding.DECIDED})
 JUDGED_FACT_STATUSES = VALID_HONOUR_STATUSES | {FactStanding.ANNULLED}
 """Statuses of the facts that the eligibility rules receive."""

@@ -48,7 +48,9 @@ class Appraiser:
         answer = await self.client.post("/many", data=fields)
         assert answer.status_code == 303
         # In English: "0 not done yet"
-        await wait_until(lambda: self.client.get(answer.headers["location"]), lambda page: "0 chưa làm" in page.text)
+        return await wait_until(
+            lambda: self.client.get(answer.headers["location"]), lambda page: "0 chưa làm" in page.text
+        )
 
     def read_verdict(self, case):
         entries = self.database.case_queries.list_chain_entries(case.chain)
@@ -103,15 +105,16 @@ async def test_the_tick_leaves_a_contradicted_condition_unproven(appraiser):
     assert (appraiser.read_verdict(case), appraiser.list_confirmed(case)) == ("cannot_tell", sorted(others))
 
 
-async def test_the_tick_skips_what_was_declared_after_the_page_was_shown(appraiser):
+async def test_a_case_is_not_passed_if_a_listed_condition_has_changed_since_the_page_was_shown(appraiser):
     case = await appraiser.receive("Hà Thị Huệ")
-    denied, declared, *others = await appraiser.list_conditions(case)
+    denied, declared, *_ = await appraiser.list_conditions(case)
     form = await appraiser.open_form(case)
     await appraiser.receive_declaration(case, denied, holds=False)
     await appraiser.receive_declaration(case, declared)
 
-    await appraiser.submit(form.untouched | TICK | {"remark": "Đã xem"})
-    assert appraiser.list_confirmed(case) == sorted(others)
+    results = await appraiser.submit(form.untouched | TICK | {"remark": "Đã xem"})
+    assert "Hãy đọc lại các điều kiện" in results.text  # "Read its conditions again"
+    assert (appraiser.read_verdict(case), appraiser.list_confirmed(case)) == (None, [])
 
 
 async def test_nothing_is_offered_while_an_inspection_awaits_confirmation(appraiser):

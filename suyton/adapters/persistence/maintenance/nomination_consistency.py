@@ -17,6 +17,10 @@ from suyton.adapters.persistence.maintenance.consistency_snapshot import (
 from suyton.adapters.persistence.maintenance.initiative_consistency import find_initiatives_counted_twice
 from suyton.adapters.persistence.maintenance.input_consistency import find_input_violations
 from suyton.adapters.persistence.maintenance.pending_upgrades import START_LOST_DEADLINES, list_cases_without_deadline
+from suyton.adapters.persistence.maintenance.proven_fact_consistency import (
+    find_facts_without_pass,
+    find_passes_without_facts,
+)
 from suyton.adapters.persistence.mapping import build_fact_from_row
 from suyton.adapters.persistence.records.name_mismatches import (
     list_kinds_on_record,
@@ -71,6 +75,8 @@ def find_nomination_violations(snapshot: Snapshot, nomination_ids: Sequence[str]
     yield from people_consistency.find_award_violations(session, cases)
     yield from people_consistency.find_renamings_without_warning(session, cases)
     yield from find_initiatives_counted_twice(session, cases)
+    yield from find_passes_without_facts(session, cases)
+    yield from find_facts_without_pass(session, cases)
     for case, names_on_record in list_name_mismatches(session, cases):
         yield from records.verify_nominee_name_on_record(case, names_on_record)
     for case, kind_on_record in list_kinds_on_record(session, cases):

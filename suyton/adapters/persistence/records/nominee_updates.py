@@ -90,7 +90,7 @@ def sync_subject_with_nomination(session: Session, before: Nomination | None, st
 def _sync_ticks(session: Session, stage_before: NominationStage | None, step: Step[Nomination]) -> None:
     stage = step.state.stage
     passed_stages = appraisal.PASSED_STAGES
-    # Facts are ticked just before their pass is recorded, so a case in appraisal may have some.
+    # An interrupted pass of version 1.7.0 or earlier may have left ticks on a case in appraisal.
     leaves_appraisal = stage_before is NominationStage.IN_APPRAISAL and stage is not stage_before
     if leaves_appraisal or (stage_before in passed_stages) != (stage in passed_stages):
         is_pass = step.entry.tag in list_audit_tags(NominationAct.PASS_APPRAISAL)
