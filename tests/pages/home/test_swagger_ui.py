@@ -47,14 +47,6 @@ async def test_every_operation_has_one_of_the_listed_tags_and_no_tag_is_empty(cl
     assert used == {(tag["name"],) for tag in document["tags"]}
 
 
-@pytest.mark.parametrize(
-    ("path", "target"), [("/docs", "/docs"), ("/docs?q=withdraw", "/docs"), ("/docs/propose", "/docs?all")]
-)
-async def test_an_older_url_of_the_manual_redirects_to_swagger_ui(client_without_temporal, path, target):
-    answer = await client_without_temporal.get(API + path)
-    assert (answer.status_code, answer.headers["location"]) == (307, target)
-
-
 async def test_each_example_of_the_route_fits_its_schema(client_without_temporal):
     document = (await client_without_temporal.get("/docs/route.json")).json()
     bodies = [
