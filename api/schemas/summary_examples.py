@@ -15,10 +15,10 @@ from api.schemas.nomination_summary import (
 from api.schemas.voter_and_signer_briefings import (
     BriefingCandidate,
     BriefingRecipient,
-    BriefingWarning,
     DecisionBriefing,
     VoterBriefing,
 )
+from api.services.queries.briefed_decisions import BriefingWarning
 from suyton.domain.ballot.ballot import (
     LineResult,
 )

@@ -4,21 +4,10 @@ from dataclasses import dataclass
 from decimal import Decimal
 
 from api.schemas.nomination_summary import VoteSummary
+from api.services.queries.briefed_decisions import BriefingWarning
 from suyton.domain.decision.draft_review import ReviewStep
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.state import DecisionKind
-
-
-@dataclass(frozen=True)
-class BriefingWarning:
-    """Something to weigh before approving."""
-
-    code: str
-    """Its kind, such as `negative_opinion` or `wage_changed`. A later release may add others."""
-    nomination_id: str | None
-    """The nomination that it concerns; null if it concerns the whole decision."""
-    text: str
-    """The warning in the caller's language."""
 
 
 @dataclass(frozen=True)

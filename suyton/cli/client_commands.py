@@ -399,11 +399,17 @@ def sign_decisions(ctx: ClientContext, decision_ids: Sequence[str], folder: Path
 
 
 def _print_briefing(terminal: Terminal, briefing: Mapping[str, Any]) -> None:
-    """Print a decision's prizes and warnings to standard error, beside the prompt for the PIN."""
+    """Print a decision's prizes, reviewers' remarks and warnings to standard error, beside the prompt for the PIN."""
     total_text = terminal.format_message(
         "to_recover" if briefing["kind"] == "cancel" else "prizes", vnd=briefing["expected_total_vnd"]
     )
     terminal.print_message(f"{briefing['id']}  {total_text}")
+
+    for step in briefing["review_steps"]:
+        if clearance := step["clearance"]:
+            cleared_text = terminal.format_message("cleared", name=clearance["name"], body=step["body_name"])
+            remark_text = f": “{clearance['remark']}”" if clearance["remark"] else ""
+            terminal.print_message(f"  {cleared_text}{remark_text}")
 
     warnings_by_nomination_id = defaultdict(list)
     for warning in briefing["warnings"]:

@@ -47,6 +47,8 @@ class DocumentKind(StrEnum):
     YEARLY_TABLE = "yearly_table"
     """The standing body's yearly report to the ministry."""
     CASE_HISTORY = "case_history"
+    SIGNING_COVER = "signing_cover"
+    """The warnings and the reviewers' remarks on a draft that is signed by hand."""
     SIGNING_TEST = "signing_test"
     """A document without legal effect, on which a user tests that they can sign."""
 

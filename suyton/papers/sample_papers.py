@@ -37,6 +37,7 @@ from suyton.papers.formatting import Content, LabelLookup
 from suyton.papers.issuing_office import IssuingOffice
 from suyton.papers.outcome_notices import build_award_notice, build_non_award_notice
 from suyton.papers.prize_money_table import build_prize_money_table
+from suyton.papers.signing_cover import build_signing_cover
 from suyton.papers.submission_letter import build_submission_letter
 from suyton.papers.submission_to_chairman import build_submission_to_chairman
 from suyton.papers.vote_count import build_round_vote_record, build_sitting_vote_record
@@ -85,6 +86,7 @@ def list_sample_papers(office: IssuingOffice, rulebook: Rulebook, day: date, get
         *_build_vote_samples(office, rulebook, get_label),
         *_build_decision_samples(office, rulebook, day),
         (DocumentKind.YEARLY_TABLE, _build_yearly_table_sample(office, rulebook, day)),
+        (DocumentKind.SIGNING_COVER, _build_signing_cover_sample(rulebook)),
         (DocumentKind.SIGNING_TEST, build_signing_test_content("Trần Thị Mẫu")),
     ]
 
@@ -156,6 +158,11 @@ def _build_decision_samples(office: IssuingOffice, rulebook: Rulebook, day: date
 
     for decision in (grant_with_annex, submission, correction, cancellation):
         yield build_decision_content(decision, office, rulebook, day, lookup_url=SAMPLE_LOOKUP_URL, refers_on=day)
+
+
+def _build_signing_cover_sample(rulebook: Rulebook) -> Content:
+    warnings = ["Ông Nguyễn Văn Mẫu. Hồ sơ từng bị tạm dừng."]
+    return build_signing_cover(build_sample_decision(rulebook), warnings, SAMPLE_LOOKUP_URL, SAMPLE_TIME)
 
 
 def _build_yearly_table_sample(office: IssuingOffice, rulebook: Rulebook, day: date) -> Content:

@@ -83,7 +83,6 @@ REFUSALS_BY_REASON = {
         "missing citation_editing chosen",
         "missing corrections_and_cancellations",
         "missing signing sha256",
-        "missing signing words",
         "no_points_typed",
         "not_from_here",
         "paper_unread",

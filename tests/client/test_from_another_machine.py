@@ -7,10 +7,12 @@ import re
 from dataclasses import replace
 from datetime import datetime
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 
 from suyton.__main__ import run
+from suyton.cli.client_commands import _print_briefing
 from suyton.client import Suyton
 from suyton.client.connection import ServiceConnection
 from suyton.domain.working_days import HANOI
@@ -220,3 +222,13 @@ async def test_a_signer_gets_the_paper_and_then_signs_that_very_paper(workstatio
     assert await workstation.run(*sign, typed=f"{SECRET}\n") == 0
     assert f"✓ {decision}" in capsys.readouterr().err
     assert service.database.case_queries.get_decision(decision).stage == "signed"
+
+
+def test_the_signer_is_shown_the_reviewers_remarks():
+    clearance = {"name": "Vi Thị An", "remark": "Xem lại mức thưởng"}
+    steps = [{"body_name": "Văn phòng", "clearance": clearance}, {"body_name": "Sở Tư pháp", "clearance": None}]
+    briefing = {"id": "d-1", "kind": "grant", "expected_total_vnd": 0, "warnings": [], "recipients": []}
+    terminal = Mock(format_message=lambda key, **facts: " ".join(map(str, facts.values())))
+
+    _print_briefing(terminal, briefing | {"review_steps": steps})
+    terminal.print_message.assert_called_with("  Vi Thị An Văn phòng: “Xem lại mức thưởng”")

@@ -36,7 +36,9 @@ def open_next_item(staff, login, task):
 
 
 def clear_draft(staff, login, task):
-    staff.perform_act(login, f"{build_task_case_path(task)}/clearances")
+    path = build_task_case_path(task)
+    staff.player.fetch_json(login, f"{path}/briefing")
+    staff.perform_act(login, f"{path}/clearances")
 
 
 def issue_or_send_back(staff, login, task):

@@ -17,6 +17,7 @@ from suyton.papers.flag_order_sheet import build_flag_order_sheet
 from suyton.papers.formatting import Content
 from suyton.papers.outcome_notices import build_award_notice, build_non_award_notice
 from suyton.papers.prize_money_table import build_prize_money_table
+from suyton.papers.signing_cover import build_signing_cover
 from suyton.papers.yearly_table import build_yearly_table_paper
 from suyton.wording import Wording
 from tests.factories.blanks import blank_nomination
@@ -125,6 +126,10 @@ DRAWN: dict[str, tuple[Kind, Content]] = {
     "notice_of_non_award": (
         Kind.NOTICE_OF_NON_AWARD,
         build_non_award_notice(NOT_AWARDED, OFFICE_FILE, FLAG_RULE, "Hội đồng chưa đủ số phiếu tán thành", COUNT),
+    ),
+    "signing_cover": (
+        Kind.SIGNING_COVER,
+        build_signing_cover(FLAG_DECISION, ["Sở Y tế. Hồ sơ từng bị tạm dừng."], "", SIGNED_AT),
     ),
     "signing_test": (Kind.SIGNING_TEST, {"title": "Trang thử ký số", "name": "Vi Thị Hoài An"}),
 }

@@ -9,6 +9,7 @@ from api.services.papers.decisions import fill_in_names_and_prizes, get_decision
 from api.services.papers.dependencies import PaperSources
 from suyton.domain.decision.printed_drafts import (
     Print,
+    check_scan_has_no_cover,
     check_scan_is_not_draft,
     choose_print_version,
     read_print_version_from_qr,
@@ -33,6 +34,7 @@ def attach_scan_and_print_version(
     scan = file_access.combine_uploads_into_scan(request.actor, request.attached_files)
     version_on_scan = read_print_version_from_qr(decision, scan.qr_codes)
     check_scan_is_not_draft(decision, scan.text, has_image=scan.has_image)
+    check_scan_has_no_cover(scan.qr_codes)
 
     if isinstance(request, IssueOnPaper):
         version = choose_print_version(request.print_version, version_on_scan, prints)

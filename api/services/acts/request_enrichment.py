@@ -5,6 +5,7 @@ from datetime import UTC, datetime
 from typing import Any
 
 from api.services.acts.hand_signed_entry import attach_scan_and_print_version, dry_run_paper_issue_or_correction
+from api.services.acts.last_readings import LastReadings
 from api.services.acts.member_list_refresh import ACTS_THAT_READ_MEMBERS, CurrentMembers
 from api.services.acts.round_request_enrichment import add_round_facts
 from api.services.acts.round_sitting_decision_builder import ListCaseBuilder
@@ -21,6 +22,7 @@ from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.accounts.procedure import PersonStage
 from suyton.domain.audit import Receipt
 from suyton.domain.decision.requests import (
+    ClearDraft,
     CorrectEntry,
     HandInSigned,
     IssueOnPaper,
@@ -32,7 +34,7 @@ from suyton.domain.decision.requests import (
 )
 from suyton.domain.decision.signers import check_signer_has_authority, get_current_signer, get_signer_on_date
 from suyton.domain.decision.state import Decision
-from suyton.domain.errors import AgencyHasNoAccount, DomainError, StandInNotAppointed
+from suyton.domain.errors import AgencyHasNoAccount, CaseChanged, DomainError, StandInNotAppointed
 from suyton.domain.name_matching import is_same_name
 from suyton.domain.nomination import receipt_date as day_of_receipt
 from suyton.domain.nomination.history.dossier_versions import sort_dossier_versions
@@ -76,6 +78,7 @@ class RequestEnricher:
     sender: ActSender
     list_case_builder: ListCaseBuilder
     signing: SigningActs
+    readings: LastReadings
 
     async def enrich_request(self, sent_act: SentAct) -> Request[Any]:
         """Validate the request against the database and add the data that its workflow needs."""
@@ -142,10 +145,15 @@ class RequestEnricher:
             case OnReview() if receipt is None:
                 request.require_permission(decision, datetime.now(UTC))
                 self.database.unsigned_drafts.check_reviewing_body_listed(decision)
+                if isinstance(request, ClearDraft) and request.expected_revision is None:
+                    return replace(request, expected_revision=decision.revision)  # the one that was just compared
             case Reassign():
                 return self._check_and_add_new_signer(decision, request, receipt)
             case IssueOnPaper() | CorrectEntry() if receipt is None:
-                return self._add_signer_wages_and_scan(decision, request)
+                full_request = self._add_signer_wages_and_scan(decision, request)
+                if isinstance(full_request, IssueOnPaper):
+                    self._check_paper_entry_shown(decision, full_request)
+                return full_request
             case Prepare() | HandInSigned():
                 return replace(request, base_wages=list_base_wages(self.rulebooks, decision))
             case Number():
@@ -291,7 +299,16 @@ class RequestEnricher:
 
     def preview_paper_entry(self, decision: Decision, request: IssueOnPaper | CorrectEntry) -> Decision:
         """Return the decision as it would be after this paper entry; raise any error that the act would raise."""
-        full_request = self._add_signer_wages_and_scan(decision, request)
+        return self._dry_run_paper_entry(decision, self._add_signer_wages_and_scan(decision, request))
+
+    def _check_paper_entry_shown(self, decision: Decision, full_request: IssueOnPaper) -> None:
+        try:
+            self.readings.check_decision(full_request.actor, decision, full_request.expected_revision)
+        except CaseChanged:
+            self._dry_run_paper_entry(decision, full_request)  # its refusal comes first, because reading cannot end it
+            raise
+
+    def _dry_run_paper_entry(self, decision: Decision, full_request: IssueOnPaper | CorrectEntry) -> Decision:
         step = dry_run_paper_issue_or_correction(self.paper_sources, decision, full_request, datetime.now(UTC))
         return self.database.paper_entries.dry_run_paper_decision_step(step)
 

@@ -11,16 +11,15 @@ from dataclasses import replace
 from datetime import UTC, datetime
 from operator import attrgetter
 
+from api.services.acts.last_readings import LastReadings
 from api.services.rate_limits import RateLimit
 from api.services.temporal.act_sender import ActSender, SentAct
-from suyton.adapters.persistence.decisions.drafts_read_by_signers import ReadDrafts
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain import errors
 from suyton.domain.audit import Receipt
-from suyton.domain.decision.changes_since_reading import OpenedPaper, check_unchanged_since
+from suyton.domain.decision.changes_since_reading import check_unchanged_since
 from suyton.domain.decision.procedure import STAGES_BEFORE_ISSUE, DecisionStage
-from suyton.domain.decision.requests import Issue, IssueOnPaper, Number, Prepare, Sign
-from suyton.domain.decision.signers import check_actor_is_signer
+from suyton.domain.decision.requests import ClearDraft, Issue, IssueOnPaper, Number, Prepare, Sign
 from suyton.domain.decision.signing_certificates import BoundCertificate, seal_holder_id
 from suyton.domain.decision.signing_mode import AllowedSigningMethods
 from suyton.domain.decision.state import Decision, check_cleared
@@ -52,6 +51,15 @@ def _choose_first_step(request: Request[Decision], decision: Decision) -> Reques
     return Number(request.actor) if needs_number else request
 
 
+def _require_permission(request: Request[Decision], decision: Decision, at: datetime) -> None:
+    """Raise a DomainError unless the actor may do this act now, as the decision's own signer or reviewer."""
+    _choose_first_step(request, decision).require_permission(decision, at)
+    if isinstance(request, Sign):
+        request.check_actor(decision, request.to_act("", at))
+    if isinstance(request, ClearDraft):
+        request.require_own_step(decision, request.to_act("", at))
+
+
 class SigningActs:
     """The signer's and records clerk's acts, with a server-side key or a file signed elsewhere."""
 
@@ -60,7 +68,7 @@ class SigningActs:
         sender: ActSender,
         paperwork: Paperwork,
         certificates: Certificates,
-        read_drafts: ReadDrafts,
+        readings: LastReadings,
         get_base_wages: Callable[[Decision], tuple[BaseWage, ...]],
         get_signing_methods: Callable[[Decision, datetime], AllowedSigningMethods],
         run_final_check: Callable[[Decision], None],
@@ -69,7 +77,7 @@ class SigningActs:
         self._sender = sender
         self._paperwork = paperwork
         self._certificates = certificates
-        self._read_drafts = read_drafts
+        self._readings = readings
         self._get_base_wages = get_base_wages
         self._get_signing_methods = get_signing_methods
         self._run_final_check = run_final_check
@@ -84,7 +92,7 @@ class SigningActs:
         """Return the act's decision, with the act's receipt if it is already recorded.
 
         If it is not recorded, raise a DomainError if the province's signing mode or the final check forbids the
-        act, or if the decision has changed since ``expected_revision``.
+        act, or if the decision has changed since ``expected_revision`` or since the actor read it.
         """
         self._sender.check_no_acts_lost(sent_act)
         # Load the case before the receipt, or a concurrent retry could cause a false refusal.
@@ -110,14 +118,16 @@ class SigningActs:
             if isinstance(request, Prepare | Sign | Number | Issue) and decision.stage in STAGES_BEFORE_ISSUE:
                 self._run_final_check(decision)  # now, so that no signature or number is wasted
             self._check_unchanged(sent_act, decision, expected_revision)
+            if isinstance(request, ClearDraft | Sign | Number | Issue):
+                self._readings.check_decision(request.actor, decision, expected_revision or request.expected_revision)
         except errors.DomainError:
             # An unauthorised user gets the permission error instead, which reveals nothing about the decision.
-            _choose_first_step(request, decision).require_permission(decision, now)
+            _require_permission(request, decision, now)
             raise
         return decision, None
 
     def _check_unchanged(self, sent_act: SentAct, decision: Decision, expected_revision: int | None) -> None:
-        """Raise CaseChanged unless the decision is the one that the user has read.
+        """Raise CaseChanged if the decision has changed since `expected_revision`.
 
         The workflow need not check this again, because it accepts a signature or seal only on this decision's file.
         """
@@ -126,14 +136,9 @@ class SigningActs:
 
         own_act_ids = [replace(sent_act, key=f"{sent_act.key}:number").id]
         # The request's own preparation may fill in a new name or base wage, which the signer must have been shown.
-        opened_draft = self._find_opened_draft(sent_act)
-        if opened_draft and opened_draft.is_of(decision):
+        if self._readings.has_read_content(sent_act.request.actor.account_id, decision):
             own_act_ids.append(replace(sent_act, key=f"{sent_act.key}:prepare").id)
         check_unchanged_since(expected_revision, self._sender.list_entries(sent_act), own_act_ids)
-
-    def _find_opened_draft(self, sent_act: SentAct) -> OpenedPaper | None:
-        account_id = sent_act.request.actor.account_id
-        return self._read_drafts.find_read_status(account_id, [sent_act.case_id]).get(sent_act.case_id)
 
     async def check_signing_key_usable(self, account_id: str, holder_id: str, secret: str, at: datetime) -> None:
         """Check that the key unlocks and its certificate is valid and bound to the holder.
@@ -170,8 +175,7 @@ class SigningActs:
         if receipt:  # the workflow may not know the act, so send the same file again
             return await self._sender.send_act(replace(sent_act, request=Sign(actor, draft.signed_paper)))
 
-        sent_act.request.require_permission(draft, now)
-        check_actor_is_signer(draft, actor)
+        _require_permission(sent_act.request, draft, now)
         await self.check_signing_key_usable(actor.account_id, actor.account_id, secret, now)
 
         base_wages = await run_in_threadpool(self._get_base_wages, draft)
@@ -181,11 +185,12 @@ class SigningActs:
 
     def _sign_prepared_pdf(self, sent_act: SentAct, secret: str, expected_revision: int | None) -> DocumentReference:
         decision: Decision = self._sender.load_case(sent_act)
-        if opened_draft := self._find_opened_draft(sent_act):
-            opened_draft.check_same_file_as_read(decision)
+        actor = sent_act.request.actor
+        self._readings.check_same_file(actor.account_id, decision)
         self._check_unchanged(sent_act, decision, expected_revision)
+        self._readings.check_decision(actor, decision, expected_revision)  # again, for a change during the preparation
 
-        spec = SignatureSpec(sent_act.request.actor.account_id, SIGNATURE, datetime.now(UTC))
+        spec = SignatureSpec(actor.account_id, SIGNATURE, datetime.now(UTC))
         return self._sign_and_store_pdf(decision.paper, decision, spec, secret)
 
     async def submit_signed_pdf(
@@ -223,7 +228,7 @@ class SigningActs:
         if receipt:
             return await self._sender.send_act(replace(sent_act, request=Issue(actor, decision.issued_paper, publish)))
 
-        _choose_first_step(sent_act.request, decision).require_permission(decision, now)
+        _require_permission(sent_act.request, decision, now)
         holder_id = seal_holder_id(decision.province_id)
         await self.check_signing_key_usable(actor.account_id, holder_id, secret, now)
 

@@ -49,6 +49,7 @@ FILE_NAMES = {
     DocumentKind.MONEY_TABLE: "bang-ke-tien-thuong",
     DocumentKind.YEARLY_TABLE: "bieu-thong-ke",
     DocumentKind.CASE_HISTORY: "qua-trinh-xu-ly",
+    DocumentKind.SIGNING_COVER: "phieu-luu-y",
     DocumentKind.SIGNING_TEST: "trang-thu-ky",
     DocumentKind.NOTICE_OF_AWARD: "thong-bao-khen-thuong",
     DocumentKind.NOTICE_OF_NON_AWARD: "thong-bao-ket-qua-xet",

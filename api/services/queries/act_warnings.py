@@ -1,21 +1,24 @@
 """Tells a program what a page would have warned of, or would have refused although the API accepts it."""
 
 from dataclasses import dataclass
+from datetime import datetime
 
 from api.services.annulled_votes import mark_annulled_results
 from api.services.nominee_move_warnings import MoveWarnings
-from api.services.papers.dependencies import PaperSources
+from api.services.papers.dependencies import PaperSources, Reader
 from api.services.proposal_parsing import (
     lacks_occupation,
     lacks_summary,
     requires_choice_of_ground,
     suggest_fix_for_all_caps_name,
 )
-from api.services.queries.signer_briefings import list_warnings_for_drafter
+from api.services.queries.briefed_decisions import load_briefed_decisions
 from api.services.queries.warning_model import WarningShown
 from api.services.sitting_and_decision_rules import load_sitting_rulebook
-from api.services.texts.briefing_text import format_unusual_fact
+from api.services.visibility import compute_visibility
+from suyton.adapters.persistence.database import Database
 from suyton.domain.audit import OPEN_DOSSIERS_FACT, Receipt
+from suyton.domain.roles_and_permissions import Actor
 from suyton.domain.sitting.same_day_quotas import get_meeting_day, list_shared_quotas
 from suyton.wording import Language, Wording
 
@@ -27,7 +30,13 @@ class ActWarnings:
     sources: PaperSources
     wording: Wording
     language: Language
-    moves: MoveWarnings
+    database: Database
+    actor: Actor
+    at: datetime
+
+    @property
+    def moves(self) -> MoveWarnings:
+        return MoveWarnings(self.database, self.wording, self.language, self.actor, self.at)
 
     def list_for_proposal(self, receipt: Receipt, *, submitted_name: str, summary: str) -> tuple[WarningShown, ...]:
         case = self.sources.case_queries.get_nomination(receipt.id)
@@ -73,12 +82,12 @@ class ActWarnings:
         )
 
     def list_for_draft(self, receipt: Receipt) -> tuple[WarningShown, ...]:
+        """List the warnings that the draft's briefing has now."""
         draft = self.sources.case_queries.get_decision(receipt.id)
-        warnings = []
-        for recipient, fact in list_warnings_for_drafter(self.sources, draft, receipt.at):
-            text = format_unusual_fact(self.wording, self.language, fact)
-            warnings.append(WarningShown(fact.kind.value, f"{recipient.honoured_name}. {text}"))
-        return tuple(warnings)
+        reader = Reader(self.actor, self.at, compute_visibility(self.sources.case_queries, self.actor, self.at))
+        briefed = load_briefed_decisions(self.database, self.sources, reader, [draft]).get(draft.id)
+        warnings = briefed.format_warnings_with_names(self.wording, self.language) if briefed else []
+        return tuple(WarningShown(warning.code, warning.text) for warning in warnings)
 
     def _build_warning(self, code: str, **params: str) -> WarningShown:
         return WarningShown(code, self.wording.format_message(self.language, f"act_warning.{code}", **params))

@@ -14,15 +14,21 @@ MAX_CASES_CHECKED = 50
 
 
 def load_findings(
-    database: Database, reader: Reader, cases: Iterable[Nomination], decisions: Collection[Decision] = ()
+    database: Database,
+    reader: Reader,
+    cases: Iterable[Nomination],
+    decisions: Collection[Decision] = (),
+    *,
+    is_shown: bool = True,
 ) -> dict[str, tuple[Finding, ...]]:
     """Map the id of each case in the reader's province to its findings. Only the central offices get any."""
     readable_cases = [case for case in cases if reader.visibility.can_read_whole_province(case.province_id)]
     findings_by_case_id = (
         database.final_checks.map_findings(readable_cases, reader.at, decisions) if readable_cases else {}
     )
-    for case in readable_cases:
-        _log_read_if_disciplinary(database, reader, case, findings_by_case_id[case.id])
+    if is_shown:
+        for case in readable_cases:
+            _log_read_if_disciplinary(database, reader, case, findings_by_case_id[case.id])
     return findings_by_case_id
 
 

@@ -41,7 +41,7 @@ from suyton.ports import Rulebooks
 
 
 def load_briefings(
-    database: Database, rulebooks: Rulebooks, reader: Reader, decisions: Sequence[Decision]
+    database: Database, rulebooks: Rulebooks, reader: Reader, decisions: Sequence[Decision], *, is_shown: bool = True
 ) -> dict[str, Briefing]:
     """Map each decision's id to its briefing, if the reader belongs to its province's central offices."""
     queries = database.case_queries
@@ -55,7 +55,7 @@ def load_briefings(
     decisions = _name_drafts_as_of(database, decisions, cases_by_id, units, to_local_date(reader.at))
     summaries_by_case_id = load_case_summaries(queries, rulebooks, visibility, cases_by_id.values())
     allowance_uses_by_case_id = database.allowances.list_uses(list(cases_by_id.values()))
-    findings_by_case_id = load_findings(database, reader, cases_by_id.values(), decisions)
+    findings_by_case_id = load_findings(database, reader, cases_by_id.values(), decisions, is_shown=is_shown)
     violations_by_case_id = database.consistency.map_case_violations(cases_by_id.values())
 
     corrected_names_by_case_id = {}

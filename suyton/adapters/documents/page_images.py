@@ -107,6 +107,17 @@ def is_area_blank(pdf: bytes, page: int, box: Box, ignored: Box | None = None) -
     return min(image.crop(convert_box_to_pixels(box)).tobytes(), default=255) > NEARLY_WHITE
 
 
+def prepend_sheets(cover_pdf: bytes, pdf: bytes) -> bytes:
+    """Put a cover's pages before a PDF, which then begins on a new sheet even if both sides are printed."""
+    output = BytesIO()
+    with _open_pdf(pdf) as document, pypdfium2.PdfDocument(cover_pdf) as cover:
+        document.import_pages(cover, index=0)
+        if len(cover) % 2:
+            document.new_page(*cover.get_page_size(0), index=len(cover))
+        document.save(output)
+    return output.getvalue()
+
+
 def can_open_pdf(pdf: bytes) -> bool:
     try:
         with _open_pdf(pdf) as document:

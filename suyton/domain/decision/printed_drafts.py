@@ -185,10 +185,21 @@ def check_authority_at_print(assignment: Assignment, signed_print: Print, entere
 
 
 _QR_CODE = re.compile(rf"/verify/(?P<code>\w{{{LOOKUP_CODE_LENGTH}}})(?:#print-(?P<version>\d{{1,6}}))?$")
+_COVER_QR_ENDING = "#cover"
 
 
 def build_print_qr_url(verify_url: str, version: int) -> str:
     return f"{verify_url}#print-{version}"
+
+
+def build_cover_qr_url(verify_url: str) -> str:
+    return f"{verify_url}{_COVER_QR_ENDING}"
+
+
+def check_scan_has_no_cover(qr_codes: Iterable[str]) -> None:
+    """Raise ScanIsDraft if a scan includes the print's cover, whose warnings would be issued with the decision."""
+    if any(qr_code.endswith(_COVER_QR_ENDING) for qr_code in qr_codes):
+        raise errors.ScanIsDraft(variant="cover")
 
 
 def read_print_version_from_qr(decision: Decision, qr_codes: Iterable[str]) -> int | None:

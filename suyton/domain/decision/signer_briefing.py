@@ -140,14 +140,6 @@ class Briefing:
         return {kind: counts_by_kind[kind] for kind in IrregularityKind if counts_by_kind[kind]}
 
     @property
-    def has_findings(self) -> bool:
-        for recipient in self.recipients:
-            for fact in recipient.unusual:
-                if fact.findings or fact.violation:
-                    return True
-        return False
-
-    @property
     def citations(self) -> list[str]:
         return list(dict.fromkeys(briefing.recipient.merit for briefing in self.recipients if briefing.recipient.merit))
 

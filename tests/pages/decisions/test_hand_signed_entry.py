@@ -5,10 +5,11 @@ from io import BytesIO
 
 import httpx
 import pytest
-from pypdf import PdfWriter
+from pypdf import PdfReader, PdfWriter
 from sqlalchemy import update
 
 from suyton.adapters.persistence.tables.cases import DecisionRow
+from suyton.wording import Wording
 from tests.api.callers import API, MERIT, read_problem, sign_in_client
 from tests.environments.service import run_service
 from tests.environments.temporal import running_dev_server
@@ -21,6 +22,7 @@ from tests.support.papers.paper_office import (
     do_act,
     format_day_ahead,
     photograph,
+    remove_cover,
     send_with_retries,
 )
 from tests.support.papers.paper_sources import rendered_papers
@@ -586,3 +588,35 @@ async def test_the_signer_confirms_an_annulment_from_her_home_page(paper_office,
     assert WHY["reason"] in page.words
     assert (await submit_form(browser, page.form("annul_entry"), {})).status_code == 303
     assert "đã bị hủy" in (await open_page(browser, draft)).words  # "was cancelled"
+
+
+async def test_the_print_has_its_warnings_on_a_sheet_of_their_own_that_is_never_issued(paper_office):
+    draft, _ = await paper_office.draft("Lường Văn Bìa")
+    (warning,) = (await paper_office.standing.read(f"{draft}/briefing"))["warnings"]
+    printed = (await paper_office.clerk.get(f"{draft}/drawn/printed_draft")).content
+
+    cover, back, first_page = (" ".join(page.extract_text().split()) for page in PdfReader(BytesIO(printed)).pages[:3])
+    label = Wording.load().get_label("vi", "unusual", warning["code"])
+    assert "Lường Văn Bìa" in cover
+    assert label in cover
+    assert back == ""
+    assert "Bản in số 1" in first_page
+    assert label not in first_page
+
+    refusal = await paper_office.enter(draft, **await paper_office.scan(printed))
+    assert read_problem(refusal) == (422, "scan_is_draft")
+    assert "cover" in refusal.json()["detail"]
+    assert (await paper_office.enter(draft, **await paper_office.scan(remove_cover(printed)))).is_success
+
+
+async def test_a_warning_that_arose_after_the_print_is_read_before_the_entry(paper_office):
+    draft, (case_id,) = await paper_office.draft("Lường Văn Muộn")
+    scan = await paper_office.scan(await paper_office.print_draft(draft))
+    subject_id = (await paper_office.unit.read(f"/nominations/{case_id}"))["subject_id"]
+    measure = {"kind": "discipline", "content": {"level": "reprimand", "since": format_day_ahead()}}
+    measure["evidence"] = await paper_office.unit.upload_paper("other")
+    await paper_office.unit.post_act_ok(f"/subjects/{subject_id}/facts", measure, 201)
+
+    assert read_problem(await paper_office.enter(draft, **scan)) == (409, "case_changed")
+    await paper_office.clerk.read(f"{draft}/briefing")
+    assert (await paper_office.enter(draft, **scan)).is_success

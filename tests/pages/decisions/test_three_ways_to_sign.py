@@ -37,7 +37,7 @@ from tests.environments.temporal import running_dev_server
 from tests.pages.page_reading import read_page
 from tests.support.not_run import needs_itext, needs_poppler
 from tests.support.papers.itext import OwnBox
-from tests.support.papers.paper_office import photograph
+from tests.support.papers.paper_office import photograph, remove_cover
 from tests.support.papers.pki import Authority, IssuedCertificate, build_government_chain, write_keys
 from tests.support.papers.poppler import sign_with_poppler
 
@@ -458,7 +458,7 @@ async def test_signed_on_paper_with_a_withdrawal_between_print_and_entry(provinc
         uploads = [await clerk.upload("trang.jpg", "paper_original", photo) for photo in photograph(printed)]
         return {"number": 41, "signed_on": str(today()), "photos": [upload.json() for upload in uploads]}
 
-    first_print = await province.download(CLERK, f"{decision}/drawn/printed_draft")
+    first_print = remove_cover(await province.download(CLERK, f"{decision}/drawn/printed_draft"))
     assert read_print(first_print)[1] == ["Sở Y tế", "Sở Xây dựng"]
     recipients = (await province.read(CLERK, decision))["recipients"]
     (leaving,) = (recipient["nomination_id"] for recipient in recipients if recipient["unit_id"] == "so-xay-dung")
@@ -467,7 +467,7 @@ async def test_signed_on_paper_with_a_withdrawal_between_print_and_entry(provinc
     assert read_problem(refusal) == (409, "draft_changed")
     assert "Sở Xây dựng is no longer named" in refusal.text
 
-    second_print = await province.download(CLERK, f"{decision}/drawn/printed_draft")
+    second_print = remove_cover(await province.download(CLERK, f"{decision}/drawn/printed_draft"))
     await province.post_act_ok(CLERK, f"{decision}/paper-original", await sign_by_hand(second_print))
 
     scan = await province.download(CLERK, f"{decision}/papers/issued")

@@ -37,6 +37,15 @@ def photograph(printed: bytes, *, shows_footer=True) -> list[bytes]:
     return photos
 
 
+def remove_cover(printed: bytes) -> bytes:
+    """Take the cover with the warnings off a print, as the clerk does. Only the decision's pages have a print number."""
+    document = pypdfium2.PdfDocument(printed)
+    while "Bản in số" not in document[0].get_textpage().get_text_range():
+        document.del_page(0)
+    document.save(output := BytesIO())
+    return output.getvalue()
+
+
 async def send_with_retries(person: ApiClient, path: str, body: Json) -> httpx.Response:
     """Send an act again for as long as the service asks for that."""
     key = make_unique_key()
@@ -94,7 +103,7 @@ class PaperOffice:
     async def print_draft(self, draft):
         answer = await self.clerk.get(f"{draft}/drawn/printed_draft")
         assert answer.status_code == 200, answer.text
-        return answer.content
+        return remove_cover(answer.content)
 
     async def upload(self, content, name="trang.jpg"):
         """Upload the scan of a signed original as the clerk, and return its reference."""
