@@ -103,7 +103,8 @@ class BriefingCandidate:
     bloc_vote: VoteSummary | None
     """The vote of the bloc of peer units; null if there has been none."""
     warnings: tuple[BriefingWarning, ...]
-    """What the appraisal left unproven (`check_overridden`), and what is not met today (`conditions_unmet`)."""
+    """What the appraisal left unproven (`check_overridden`), what is not met today (`conditions_unmet`), and a deed
+    of the same year that may be the same one (`similar_deed`)."""
     removal: str | None = None
     """In words, how it left the ballot while that was open; otherwise null. No choice for it is counted, so send
     `abstain` where the ballot needs an answer on every line."""

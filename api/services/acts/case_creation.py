@@ -109,7 +109,7 @@ class CaseOpener:
 
         receipt = await self._send_proposal(request, key, candidature, omitted_fields, facts)
         if facts:
-            await run_in_threadpool(self._declare_facts, actor, receipt.id, key, facts, evidence)
+            await run_in_threadpool(self._declare_facts, actor, receipt, key, facts, evidence)
         return receipt
 
     async def _send_proposal(
@@ -173,17 +173,19 @@ class CaseOpener:
     def _declare_facts(
         self,
         actor: Actor,
-        nomination_id: str,
+        proposal: Receipt,
         key: str,
         facts: Sequence[Fact],
         evidence: DocumentReference | None,
     ) -> None:
-        record_id = self._queries.get_nomination(nomination_id).honoured_id
-        declare = self._database.subject_records.declare
+        case = self._queries.get_nomination(proposal.id)
+        facts_by_ids = {}
         for fact in facts:
             # An idempotency key counts per case, but the ids of facts are global.
-            act_id = derive_part_act_id(actor, key, hash_user_input(nomination_id, fact))
-            declare(record_id, derive_fact_id(act_id), fact, evidence, actor, act_id, datetime.now(UTC))
+            act_id = derive_part_act_id(actor, key, hash_user_input(case.id, fact))
+            facts_by_ids[act_id, derive_fact_id(act_id)] = fact
+        records = self._database.subject_records
+        records.declare_with_proposal(case, proposal, facts_by_ids, evidence, actor, datetime.now(UTC))
 
     def _complete_candidature(
         self, actor: Actor, candidature: Candidature, omitted_fields: Collection[str]

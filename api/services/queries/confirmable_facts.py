@@ -58,7 +58,7 @@ def list_confirmable_facts(
             content=fact.content,
             evidence_href=f"{documents_path}/{fact.evidence}" if fact.evidence else None,
             is_evidence_replaced=conditions.is_evidence_replaced(fact),
-            is_disputed=is_disputed(fact, conditions.record_facts),
+            is_disputed=is_disputed(fact, conditions.case_facts),
             is_routine=fact.id in conditions.routine_facts,
         )
         for fact in conditions.declared_facts.values()

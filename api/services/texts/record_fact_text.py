@@ -75,6 +75,7 @@ def describe_fact(wording: Wording, language: Language, fact: Fact) -> str:
     """Format a fact with its year."""
     if isinstance(fact, Attestation) and fact.holds:
         text = wording.get_label(language, "attestation", fact.what)
+        text += f" (“{fact.achievement_name}”)" if fact.achievement_name else ""
     else:
         text = format_fact(wording, language, get_fact_kind(fact), fact)
     return f"{get_fact_year(fact)}: {text}"

@@ -8,6 +8,7 @@ from enum import StrEnum
 from suyton.domain.audit import Entry
 from suyton.domain.decision.corrections import prints_same_words_twice
 from suyton.domain.decision.state import Recipient
+from suyton.domain.final_check.warnings import SIMILAR_DEED
 from suyton.domain.invariants import Violation
 from suyton.domain.nomination.opinions_and_objections import ANSWER_TAGS
 from suyton.domain.nomination.outcomes_and_incidents import AgencyAnswer, SpellingCorrection
@@ -36,6 +37,7 @@ class IrregularityKind(StrEnum):
 
     CONDITIONS_UNMET = "conditions_unmet"
     NAMESAKE = "namesake"
+    SIMILAR_DEED = "similar_deed"
     NAME_CHANGED = "name_changed"
     WORDS_UNCHANGED = "words_unchanged"
     VIOLATION = "violation"
@@ -198,8 +200,14 @@ def list_facts_for_voters(summary: CaseSummary) -> Iterator[UnusualFact]:
     """Yield what the appraisal left unproven, and what is not met today."""
     if summary.unclear:
         yield _build_override_fact(summary.unclear)
-    if summary.unmet:
-        yield UnusualFact(IrregularityKind.CONDITIONS_UNMET, findings=summary.unmet)
+    yield from _split_off_similar_deeds(summary.unmet)
+
+
+def _split_off_similar_deeds(findings: Sequence[Finding]) -> Iterator[UnusualFact]:
+    if unmet_findings := tuple(finding for finding in findings if finding.code != SIMILAR_DEED):
+        yield UnusualFact(IrregularityKind.CONDITIONS_UNMET, findings=unmet_findings)
+    if deed_findings := tuple(finding for finding in findings if finding.code == SIMILAR_DEED):
+        yield UnusualFact(IrregularityKind.SIMILAR_DEED, findings=deed_findings)
 
 
 def _build_override_fact(unproven_pass: PassWithUnprovenConditions) -> UnusualFact:
@@ -241,8 +249,7 @@ def _list_paper_vote_facts(votes: Iterable[VoteResult]) -> Iterator[UnusualFact]
 
 def list_finding_facts(findings: Sequence[Finding]) -> Iterator[UnusualFact]:
     """Group findings into those on the nominee's own records and those on a namesake's."""
-    if own_findings := tuple(finding for finding in findings if finding.rule_id != NAMESAKE):
-        yield UnusualFact(IrregularityKind.CONDITIONS_UNMET, findings=own_findings)
+    yield from _split_off_similar_deeds([finding for finding in findings if finding.rule_id != NAMESAKE])
     if namesake_findings := tuple(finding for finding in findings if finding.rule_id == NAMESAKE):
         yield UnusualFact(IrregularityKind.NAMESAKE, findings=namesake_findings)
 

@@ -6,7 +6,7 @@ for a unit that does not lead its bloc. Any other condition that is no longer me
 """
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from datetime import date, datetime
 
 from suyton.domain import errors
@@ -21,7 +21,12 @@ from suyton.domain.final_check.duplicate_awards import (
     map_reservations,
 )
 from suyton.domain.final_check.namesakes import NamesakeEvidence, judge_namesake
-from suyton.domain.final_check.warnings import build_warning_finding, list_holds_and_measures, list_related_awards
+from suyton.domain.final_check.warnings import (
+    build_warning_finding,
+    list_holds_and_measures,
+    list_related_awards,
+    list_similar_deeds,
+)
 from suyton.domain.movement.name_evasion_checks import check_movement_not_escaped
 from suyton.domain.movement.state import Movement
 from suyton.domain.nomination import appraisal
@@ -32,9 +37,9 @@ from suyton.domain.nomination.candidature import has_merit_year_just_begun
 from suyton.domain.nomination.outcomes_and_incidents import AgencyAnswer
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.record.claim_facts import is_discipline_in_year
-from suyton.domain.record.fact_acts import RecordedFact, Subject
+from suyton.domain.record.fact_acts import FactStanding, RecordedFact, Subject
 from suyton.domain.record.linked_records import LinkedRecords
-from suyton.domain.record.record import Answer, Finding, SubjectRecord
+from suyton.domain.record.record import Answer, Finding, Honour, SubjectRecord
 from suyton.domain.rules.award_rules import GeneralRuleId, Measure
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.working_days import to_local_date
@@ -150,6 +155,17 @@ class FinalCheck:
         """List findings against the award: repeats that have come at least so far, unmet conditions and warnings."""
         repeats = (self.describe(repeat) for repeat in self.list_repeats() if repeat.progress >= min_progress)
         return tuple(dict.fromkeys((*repeats, *self._list_unmet_conditions(at), *self.list_warnings(at))))
+
+    def has_similar_award_entered_since(self, at: datetime) -> bool:
+        """Return whether an award that may be for the case's deed was imported or declared after ``at``."""
+        honours = tuple(
+            fact.content
+            for fact in self.evidence.facts
+            if isinstance(fact.content, Honour)
+            and fact.standing is FactStanding.CONFIRMED
+            and (fact.declared_at or at) > at
+        )
+        return any(list_similar_deeds(self.case, replace(self.evidence.record, honours=honours), cases=()))
 
     def describe(self, repeat: Repeat) -> Finding:
         case = self.case

@@ -17,6 +17,9 @@ from suyton.domain.rules.award_rules import CommendationKind, GeneralRuleId, Mea
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.working_days import to_local_date
 
+SIMILAR_DEED = "repeat.similar"
+"""The code of the warning that two deeds of a year may be the same."""
+
 
 def build_warning_finding(code: str, **params: str) -> Finding:
     return Finding(
@@ -86,7 +89,7 @@ def list_related_awards(
 ) -> Iterator[Finding]:
     """Yield warnings of the nominee's other awards and cases that may reward the same achievement."""
     for name in dict.fromkeys(list_similar_deeds(case, record, cases)):
-        yield build_warning_finding("repeat.similar", achievement=name)
+        yield build_warning_finding(SIMILAR_DEED, achievement=name)
 
     for cancelled_case in list_similar_cancelled_cases(case, cases):
         yield build_warning_finding("repeat.cancelled", award=cancelled_case.award_id, outcome=cancelled_case.outcome)

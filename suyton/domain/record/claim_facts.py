@@ -74,7 +74,9 @@ class ClaimFacts:
         self.honours_by_year = _group_by_year(
             honour for honour in self.valid_honours if honour.kind not in excluded_kinds
         )
-        self.attestations_by_year = _group_by_year(record.attestations)
+        self.attestations_by_year = _group_by_year(
+            attestation for attestation in record.attestations if attestation.counts_for(claim.achievement_id)
+        )
         self.shares_by_year = _group_by_year(record.shares)
         self.member_honours_by_year = _group_by_year(record.member_honours)
         self.used_initiative_ids = self._find_used_initiative_ids(rule_ids)

@@ -148,11 +148,17 @@ def _judge_attestation(claim_facts: ClaimFacts, condition: Condition, year: int)
         return RuleResult(Answer.CANNOT_TELL, proof=proof, remedies=remedies)
     if is_proven:
         return RuleResult(Answer.ELIGIBLE, proof=proof)
-    return RuleResult(
-        Answer.NOT_ELIGIBLE if is_denied else claim_facts.judge_missing_declaration(year),
-        proof=proof,
-        remedies=remedies,
+    if is_denied:
+        return RuleResult(Answer.NOT_ELIGIBLE, proof=proof, remedies=remedies)
+
+    # What is attested of another deed may be true of this one too, so the appraiser is asked even in a closed year.
+    is_attested_of_other_deed = any(
+        (attestation.year, attestation.what) == (year, attested_fact)
+        and not attestation.counts_for(claim_facts.claim.achievement_id)
+        for attestation in claim_facts.record.attestations
     )
+    answer = Answer.CANNOT_TELL if is_attested_of_other_deed else claim_facts.judge_missing_declaration(year)
+    return RuleResult(answer, proof=proof, remedies=remedies)
 
 
 def _judge_each_year(judge_year: YearRule, claim_facts: ClaimFacts, condition: Condition) -> RuleResult:

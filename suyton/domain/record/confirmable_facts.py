@@ -28,6 +28,7 @@ from suyton.domain.record.declared_facts import (
     is_disputed,
     list_unconfirmed_facts,
 )
+from suyton.domain.record.deed_attestations import is_about_other_deed, lacks_deed, with_deed_of
 from suyton.domain.record.duplicate_facts import build_fact_key
 from suyton.domain.record.eligibility import parse_needed_fact_code
 from suyton.domain.record.fact_acts import FactStanding, RecordedFact
@@ -74,9 +75,27 @@ class OpenConditions:
     at: datetime
 
     @cached_property
+    def case_facts(self) -> list[RecordedFact]:
+        """The record's facts as they apply to the case: an attestation about a deed names its deed, or is left out."""
+        statements = {
+            build_fact_key(with_deed_of(self.case, fact)) for fact in self.judgement.evidence.record.attestations
+        }
+
+        def is_taken(fact: RecordedFact) -> bool:
+            is_in_use = fact.standing is FactStanding.CONFIRMED and lacks_deed(fact.content)
+            return is_in_use and build_fact_key(with_deed_of(self.case, fact.content)) not in statements
+
+        return [
+            replace(fact, content=with_deed_of(self.case, fact.content))
+            for fact in self.record_facts
+            if not (is_about_other_deed(self.case, fact.content) or is_taken(fact))
+        ]
+
+    @cached_property
     def declared_facts(self) -> dict[str, RecordedFact]:
         """The facts that await confirmation, by id."""
-        return {fact.id: fact for fact in list_unconfirmed_facts(self.record_facts)}
+        facts = list_unconfirmed_facts(self.record_facts)
+        return {fact.id: fact for fact in facts if not is_about_other_deed(self.case, fact.content)}
 
     @cached_property
     def missing_codes(self) -> list[str]:
@@ -94,13 +113,13 @@ class OpenConditions:
                 needed_codes += finding.would_change
 
         live_statuses = {FactStanding.DECLARED, FactStanding.CONFIRMED}
-        recorded_codes = {build_fact_code(fact.content) for fact in self.record_facts if fact.standing in live_statuses}
+        recorded_codes = {build_fact_code(fact.content) for fact in self.case_facts if fact.standing in live_statuses}
         unrecorded_codes = [code for code in dict.fromkeys(needed_codes) if code not in recorded_codes]
         return [code for code in unrecorded_codes if parse_needed_fact_code(code)[0] in _EXPECTED_VALUES]
 
     def is_confirmed(self, key: str, value: str) -> bool:
         """Return whether the record already confirms this fact, with this value and no other."""
-        confirmed_facts = [fact for fact in self.record_facts if fact.standing is FactStanding.CONFIRMED]
+        confirmed_facts = [fact for fact in self.case_facts if fact.standing is FactStanding.CONFIRMED]
         if any(fact.id == key for fact in confirmed_facts):
             return True
 
@@ -150,7 +169,7 @@ class OpenConditions:
                 _lacks_evidence(fact)
                 or self._is_unknown_attestation(fact.content)
                 or self.is_evidence_replaced(fact)
-                or is_disputed(fact, self.record_facts)
+                or is_disputed(fact, self.case_facts)
             )
             if not needs_a_look:
                 facts_by_key[fact.id] = fact.content
@@ -190,7 +209,7 @@ class OpenConditions:
             ) from None
 
         check_fact_content(fact, to_local_date(self.at))
-        return fact
+        return with_deed_of(self.case, fact)
 
 
 def _lacks_evidence(fact: RecordedFact) -> bool:

@@ -74,7 +74,7 @@ def build_fact_key(content: Fact) -> Hashable:
         case Initiative():
             return content.id, content.scope
         case Attestation():
-            return replace(content, evidence="")
+            return replace(content, evidence="", achievement_name="")
     return content
 
 

@@ -59,6 +59,7 @@ class FactAct(StrEnum):
     RETRACT = "retract_honour"
     LAPSE = "lapse_tick"
     RESTORE = "restore_tick"
+    SUPERSEDE = "supersede_fact"
 
 
 class YearStatus(StrEnum):
@@ -113,6 +114,10 @@ PROCEDURE: Procedure[FactAct, FactStanding] = Procedure(
         define_transition(
             FactAct.RESTORE, at={FactStanding.DECLARED, FactStanding.STRUCK}, to=FactStanding.CONFIRMED, by=_PROCESS,
             tag="standing:fact:restored", departure=USUAL,
+        ),
+        define_transition(
+            FactAct.SUPERSEDE, at={FactStanding.DECLARED}, to=FactStanding.STRUCK, by=_PROCESS,
+            tag="unit:fact:superseded", departure=USUAL,
         ),
     ),
 )
@@ -269,6 +274,12 @@ def strike_fact(subject: Subject, fact: RecordedFact, act: Act) -> Step[Recorded
     permission = _require_permission(subject, FactAct.STRIKE, fact.standing, act)
     changed_fact = replace(fact, standing=FactStanding.STRUCK)
     return _build_fact_step(subject, fact.standing, changed_fact, permission, act)
+
+
+def supersede_fact(subject: Subject, fact: RecordedFact, act: Act) -> Step[RecordedFact]:
+    """Strike an unconfirmed fact for which its unit has stated another value in a repeated proposal."""
+    permission = _require_permission(subject, FactAct.SUPERSEDE, fact.standing, act)
+    return _build_fact_step(subject, fact.standing, replace(fact, standing=FactStanding.STRUCK), permission, act)
 
 
 def build_tick_key_prefix(nomination_chain: str) -> str:

@@ -130,6 +130,14 @@ class Attestation:
     holds: bool = True
     """Whether the body confirms it; False if it denies it."""
     evidence: str = ""
+    achievement_id: str = dataclasses.field(default="", metadata=HASHED_IF_SET)
+    """The `achievement_id` of the only deed or movement that it counts for. If empty, an attestation about a deed
+    proves the first deed that passes appraisal with it."""
+    achievement_name: str = dataclasses.field(default="", metadata=HASHED_IF_SET)
+    """The name of that deed or movement."""
+
+    def counts_for(self, achievement_id: str) -> bool:
+        return self.achievement_id in {"", achievement_id}
 
 
 @dataclass(frozen=True)

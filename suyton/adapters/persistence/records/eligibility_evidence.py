@@ -12,21 +12,27 @@ from suyton.adapters.persistence.records.linked_record_loading import (
     build_subject_records,
     read_subject_files,
 )
-from suyton.adapters.persistence.records.namesakes import read_namesakes
+from suyton.adapters.persistence.records.namesakes import read_cases_of_people, read_namesakes
 from suyton.adapters.persistence.records.record_conflicts import (
     list_live_cases,
 )
 from suyton.adapters.persistence.records.record_links import (
     find_record_of_unit,
 )
+from suyton.adapters.persistence.records.stored_facts import read_facts_by_record
+from suyton.adapters.persistence.tables.audit_log import EntryRow, match_chains_and_tags
 from suyton.adapters.persistence.tables.cases import NominationRow, RoundRow
+from suyton.adapters.persistence.tables.records import FactRow
 from suyton.domain.final_check.duplicate_awards import Repeated
 from suyton.domain.final_check.namesakes import list_namesake_repeats
 from suyton.domain.nomination.achievement_reservations import build_achievement_key
 from suyton.domain.nomination.appraisal import Evidence, EvidenceQuestion
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.domain.record.fact_acts import Subject
+from suyton.domain.nomination.summary import APPRAISAL_TAGS
+from suyton.domain.record.deed_attestations import DeedPass, assign_attestations_to_deeds, lacks_deed
+from suyton.domain.record.fact_acts import TAGS_BY_FACT_ACT, FactAct, FactStanding, Subject
 from suyton.domain.record.linked_records import LinkedRecords
+from suyton.domain.record.record import FactKind, SubjectRecord
 from suyton.domain.round.state import leads_bloc
 
 
@@ -38,6 +44,8 @@ def read_eligibility_evidence(
     nominee = find_record_of_unit(session, question.subject.id, question.subject.unit_id) or question.subject
     (subject_file,) = read_subject_files(session, [nominee], reader_units=reader_units)
     (record,) = build_subject_records(session, [subject_file])
+    if any(map(lacks_deed, record.attestations)):
+        record = _assign_attestations_to_deeds(session, record, subject_file.linked, question)
     namesake_repeats = _list_namesake_repeats(session, nominee, question)
     return Evidence(
         # The case decides the subject's kind: a unit may be a collective or an enterprise.
@@ -51,6 +59,36 @@ def read_eligibility_evidence(
         is_partial=subject_file.is_partial,
         is_namesake_rewarded=Repeated.ACHIEVEMENT in namesake_repeats,
     )
+
+
+def _assign_attestations_to_deeds(
+    session: Session, record: SubjectRecord, person: LinkedRecords, question: EvidenceQuestion
+) -> SubjectRecord:
+    """Give each attestation that names no deed to the deed that has passed with it."""
+    years = {attestation.year for attestation in record.attestations if lacks_deed(attestation)}
+    (cases,) = read_cases_of_people(session, [person], NominationRow.year.in_(years))
+    # A case without a deed takes no attestation from others, but keeps those with which it has passed.
+    cases_by_chain = {case.chain: case for case in cases if case.achievement_id or case.id == question.nomination_id}
+    if all(case.id == question.nomination_id for case in cases_by_chain.values()):
+        return record
+
+    chains = [*cases_by_chain, *(linked_record.chain for linked_record in person.records)]
+    tags = [*APPRAISAL_TAGS, TAGS_BY_FACT_ACT[FactAct.CONFIRM]]
+    entries_query = select(EntryRow.id, EntryRow.chain, EntryRow.facts).where(match_chains_and_tags(chains, tags))
+    positions_by_fact_id = {}
+    passes = []
+    for position, chain, audit_facts in session.execute(entries_query.order_by(EntryRow.id)).all():
+        if (case := cases_by_chain.get(chain)) is None:
+            positions_by_fact_id[audit_facts["fact"]] = position
+        else:
+            rulebook = find_archived_rulebook(session, case.pack_id, case.pack_sha256)
+            passes.append(DeedPass(case, audit_facts, position, rulebook))
+
+    # Copies are read too: a second attestation in the same words may be for a second deed.
+    is_confirmed = FactRow.standing == FactStanding.CONFIRMED
+    facts_by_record_id = read_facts_by_record(session, person.ids, FactRow.kind == FactKind.ATTESTATION, is_confirmed)
+    facts = [fact for record_facts in facts_by_record_id.values() for fact in record_facts]
+    return replace(record, attestations=tuple(assign_attestations_to_deeds(facts, positions_by_fact_id, passes)))
 
 
 def _list_namesake_repeats(session: Session, nominee: Subject, question: EvidenceQuestion) -> set[Repeated]:

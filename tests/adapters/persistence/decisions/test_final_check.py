@@ -153,7 +153,7 @@ def test_a_units_award_to_somebody_under_discipline_is_noted(people_office):
     assert "discipline_period.not_eligible" in read_unmet_conditions(people_office, case)
 
 
-def test_a_deed_with_a_longer_name_than_a_rewarded_one_is_shown_and_noted(people_office):
+def test_a_deed_with_a_longer_name_than_a_rewarded_one_is_shown_and_settled_by_its_pass(people_office):
     movement = {"kind": CommendationKind.MOVEMENT, "route": (Station.APPRAISAL, Station.DECISION)}
     people_office.grant_award(people_office.propose_and_appraise("a", "cuu-nguoi", **movement), number=1)
     assert (
@@ -161,7 +161,18 @@ def test_a_deed_with_a_longer_name_than_a_rewarded_one_is_shown_and_noted(people
     )
     reworded = people_office.propose_and_appraise("a", "dung-cam-cuu-nguoi", **movement)
     assert list_final_check_codes(people_office, reworded) == ["repeat.similar"]
-    assert "repeat.similar" in read_unmet_conditions(people_office, people_office.grant_award(reworded, number=2))
+    assert read_unmet_conditions(people_office, people_office.grant_award(reworded, number=2)) == ""
+
+
+@pytest.mark.parametrize("way", ["join", "declaration"])
+def test_a_similar_deed_that_came_to_light_after_the_pass_is_noted_with_the_award(people_office, way):
+    case = people_office.propose_and_appraise("a", "dung-cam-cuu-nguoi")
+    if way == "join":
+        people_office.grant_award(people_office.propose_and_appraise("b", "cuu-nguoi"), number=1)
+        people_office.join("a", "b")
+    else:
+        people_office.declare_and_confirm("a", Honour(MERIT, YEAR, CommendationKind.SUDDEN, "cuu-nguoi"))
+    assert "repeat.similar" in read_unmet_conditions(people_office, people_office.grant_award(case, number=2))
 
 
 @pytest.mark.parametrize(("day", "codes"), [(date(YEAR, 1, 1), ["year.just_begun"]), (date(YEAR, 4, 1), [])])

@@ -13,11 +13,14 @@ from suyton.adapters.persistence.records.proven_facts import confirm_facts_and_j
 from suyton.adapters.persistence.records.subject_records import sync_ticks_with_stage
 from suyton.domain.errors import ConditionNotOpen, DomainError
 from suyton.domain.invariants import Invariant
+from suyton.domain.nomination.appraisal import build_evidence_query, judge_nomination_eligibility
 from suyton.domain.nomination.requests import PassAppraisal, ReturnForSupplement, TakeBack
 from suyton.domain.nomination.requests.main_steps import ProvenFact
 from suyton.domain.record.record import Attestation
+from suyton.domain.rules.award_rules import CommendationKind
 from suyton.ports import UnjudgedPass
 from tests.factories.people_office import YEAR, PeopleOffice
+from tests.factories.registrar import PAPER
 
 pytestmark = pytest.mark.slow
 
@@ -132,3 +135,39 @@ def test_the_facts_of_an_undone_or_long_refused_pass_are_not_lost_by_a_later_one
     for case in (undone, refused):
         office.record_pass(case, build_pass(office, proven=()))
     assert list_violations(office) == []
+
+
+def confirm_on_record(office):
+    for what in CONDITIONS:
+        actor, key, at = office.stamp
+        office.database.subject_records.declare("a", key, Attestation(YEAR, what), PAPER, actor, key, at)
+        office.database.subject_records.confirm("a", key, *office.stamp)
+
+
+def judge(office, case):
+    evidence = office.database.subject_records.evidence(build_evidence_query(case))
+    return judge_nomination_eligibility(case, evidence, office.rulebook, office.now)
+
+
+def test_two_deeds_that_passed_on_one_attestation_in_an_earlier_release_stay_proven_and_a_third_is_not(office):
+    cases = [office.propose("a", deed) for deed in ("flood", "fire", "gate")]
+    confirm_on_record(office)
+    for case, judgement in [(case, judge(office, case)) for case in cases[:2]]:
+        office.record_request(case, PassAppraisal(office.actor("so-noi-vu"), judgement=judgement))
+    assert [judge(office, case).verdict.answer for case in cases] == ["eligible", "eligible", "cannot_tell"]
+
+
+def test_a_deed_that_passes_on_other_conditions_does_not_take_an_attestation(office):
+    flood = office.propose("a", "flood")
+    confirm_on_record(office)
+    movement = office.propose("a", "roads", kind=CommendationKind.MOVEMENT)
+    office.record_pass(movement, build_pass(office, (ProvenFact(f"attestation:movement_result:{YEAR}"),)))
+    assert judge(office, flood).verdict.answer == "eligible"
+
+
+def test_of_two_deeds_that_pass_at_once_only_one_is_proven_by_an_attestation_without_a_deed(office):
+    cases = [office.propose("a", deed) for deed in ("flood", "gate")]
+    confirm_on_record(office)
+    race(*(prepare_pass(office, case, proven=()) for case in cases))
+    passes = [office.database.case_queries.list_chain_entries(case.chain)[-1].entry for case in cases]
+    assert sorted(entry.facts["verdict"] for entry in passes) == ["cannot_tell", "eligible"]
