@@ -117,6 +117,13 @@ class OpenConditions:
         unrecorded_codes = [code for code in dict.fromkeys(needed_codes) if code not in recorded_codes]
         return [code for code in unrecorded_codes if parse_needed_fact_code(code)[0] in _EXPECTED_VALUES]
 
+    def resolve_key(self, key: str) -> str:
+        """Return the key, or the code of its attestation if another deed has passed with that since it was offered."""
+        if any(fact.id == key for fact in self.case_facts):
+            return key
+        taken_facts = (fact for fact in self.record_facts if fact.id == key and lacks_deed(fact.content))
+        return next((build_fact_code(fact.content) for fact in taken_facts), key)
+
     def is_confirmed(self, key: str, value: str) -> bool:
         """Return whether the record already confirms this fact, with this value and no other."""
         confirmed_facts = [fact for fact in self.case_facts if fact.standing is FactStanding.CONFIRMED]
@@ -135,7 +142,8 @@ class OpenConditions:
         """
         declared_facts = []
         missing_facts = {}
-        for key, value in values_by_key.items():
+        for sent_key, value in values_by_key.items():
+            key = self.resolve_key(sent_key)
             if self.is_confirmed(key, value):
                 continue
             if key in self.declared_facts:
@@ -143,7 +151,7 @@ class OpenConditions:
             elif self.is_missing(key):
                 missing_facts[key] = self.build_missing_fact(key, value)
             else:
-                raise ConditionNotOpen(key=key)
+                raise ConditionNotOpen(key=sent_key)
         return declared_facts, missing_facts
 
     @property

@@ -80,7 +80,8 @@ async def test_the_tick_confirms_what_the_single_form_would_and_leaves_no_task(a
 
     for case in (bare, declared, same_person):
         assert appraiser.read_verdict(case) == "eligible"
-        assert appraiser.list_confirmed(case) == sorted(conditions)
+        second_deed_conditions = [] if case is bare else ["sudden_achievement", "influence_in_province"]
+        assert appraiser.list_confirmed(case) == sorted(conditions + second_deed_conditions)
         assert not appraiser.database.case_queries.list_case_tasks(f"subject:{case.subject_id}")
 
 
