@@ -10,6 +10,7 @@ import pytest
 
 import worker
 from suyton.__main__ import run
+from suyton.cli import client_commands
 from suyton.process import CannotStart
 from suyton.settings import SettingsFault
 from tests.architecture.source import ROOT
@@ -94,3 +95,8 @@ def test_the_workers_help_names_its_settings_and_make_run():
     assert help_text.startswith("usage: worker.py")
     assert set(re.findall(r"SUYTON_\w+", help_text)) == {*REQUIRED_SETTINGS, "SUYTON_BALLOT_KEYS_DIR"}
     assert "`make run`" in help_text
+
+
+def test_each_client_command_has_its_own_help():
+    commands = (client_commands.list_tasks, client_commands.submit_nominations, client_commands.show_history)
+    assert ["Print the user's tasks" in (command.help or "") for command in commands] == [True, False, False]
