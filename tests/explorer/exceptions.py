@@ -54,6 +54,15 @@ EXCEPTIONS = {
         "set_aside_item is offered on a sitting, but refused with item_unknown",
         "reassign is offered on a decision, but refused with same_signer",
     ),
+    "Only the moves' values need more: a score that differs, or choices that are left to `rest`.": (
+        "cross_check_score with only its required fields is refused with difference_unexplained",
+        "give_opinion with only its required fields is refused with paper_incomplete",
+        "record_opinion with only its required fields is refused with paper_incomplete",
+    ),
+    "The moves send the alternative to the field that is named: a remark for a dossier, an address for a name.": (
+        "resubmit with only its required fields is refused with dossier_incomplete",
+        "correct_spelling with only its required fields is refused with spelling_unchanged",
+    ),
     "The route prepares the file itself, if the request has a `secret`.": (
         "sign is offered on a decision, but refused with document_not_prepared",
         "issue is offered on a decision, but refused with document_not_prepared",
