@@ -4,10 +4,12 @@ Each builds the case from the request and the database, then checks its first ac
 so that no workflow starts for an act that would be refused.
 """
 
+import asyncio
 from collections.abc import Callable, Collection, Sequence
 from dataclasses import replace
 from datetime import UTC, datetime
 from functools import partial
+from weakref import WeakValueDictionary
 
 from api.services.acts.nomination_builder import NominationBuilder
 from api.services.acts.proposal_defaults import fill_proposal_defaults
@@ -68,6 +70,7 @@ class CaseOpener:
         self._queries = database.case_queries
         self._rulebooks = rulebooks
         self._file_access = file_access
+        self._proposal_locks = WeakValueDictionary[tuple[str, str], asyncio.Lock]()
         self.nomination_builder = NominationBuilder(database, rulebooks, check_characters)
         self.list_case_builder = ListCaseBuilder(
             database=database,
@@ -107,7 +110,10 @@ class CaseOpener:
         request = Propose(actor, summary, tuple(dossier), allowance_reason=allowance_reason)
         request = request.with_input_hash(candidature.hashed_input, *facts)
 
-        receipt = await self._send_proposal(request, key, candidature, omitted_fields, facts)
+        # Two proposals with one key may be for two cases, whose workflows know nothing of each other.
+        async with self._proposal_locks.setdefault((actor.account_id, key), asyncio.Lock()):
+            receipt = await run_in_threadpool(self._find_proposal_receipt, request, key, candidature, omitted_fields)
+            receipt = receipt or await self._send_proposal(request, key, candidature, omitted_fields, facts)
         if facts:
             await run_in_threadpool(self._declare_facts, actor, receipt, key, facts, evidence)
         return receipt
@@ -120,13 +126,9 @@ class CaseOpener:
         omitted_fields: Collection[str],
         facts: Sequence[Fact],
     ) -> Receipt:
-        candidature_or_receipt = await run_in_threadpool(
-            self._complete_unless_proposed, request, candidature, key, omitted_fields
+        full_candidature = await run_in_threadpool(
+            self._complete_candidature, request.actor, candidature, omitted_fields
         )
-        if isinstance(candidature_or_receipt, Receipt):
-            return candidature_or_receipt
-        full_candidature = candidature_or_receipt
-
         sent_act = SentAct(full_candidature.nomination_id, request, key)
         try:
             return await self._start_case_workflow(
@@ -136,25 +138,32 @@ class CaseOpener:
             await run_in_threadpool(self._ask_if_namesake, request.actor, candidature, omitted_fields)
             raise
 
-    def _complete_unless_proposed(
-        self, request: Propose, candidature: Candidature, key: str, omitted_fields: Collection[str]
-    ) -> Candidature | Receipt:
-        """Complete a candidature, or return the receipt of a retried proposal that would now get another id.
+    def _find_proposal_receipt(
+        self, request: Propose, key: str, candidature: Candidature, omitted_fields: Collection[str]
+    ) -> Receipt | None:
+        """Return the receipt of a retry; raise IdempotencyKeyReused if the account's key is another proposal's.
 
-        A retry is recognised by its act's id and by ``request.asked``, the hash of its input.
+        The key counts on every case, because a proposal's content decides which case it opens.
         """
         act_id = SentAct(case_id="", request=request, key=key).id
-        find_receipt = partial(self._queries.find_receipt_on_any_case, request.actor.account_id, act_id, request.asked)
-        has_unit_and_year = candidature.unit_id and (candidature.round_id or candidature.year)
-        if omitted_fields and not has_unit_and_year and (receipt := find_receipt()):
-            return receipt
-
-        full_candidature = self._complete_candidature(request.actor, candidature, omitted_fields)
-        if full_candidature.attempt > 1:
-            receipt = find_receipt()
-            if receipt and receipt.id != full_candidature.nomination_id:
+        receipts = self._queries.list_receipts_by_key(request.actor.account_id, act_id, request.possible_audit_tags)
+        for receipt in receipts:
+            if receipt.asked == request.asked:
+                is_retry = not candidature.contradicts_details_of(self._queries.get_nomination(receipt.id))
+            elif receipt.asked in {"", request.hash_every_input_field()}:  # older entries, which hash no candidature
+                full_candidature = self._complete_candidature(request.actor, candidature, omitted_fields)
+                is_retry = full_candidature.nomination_id == receipt.id
+            else:
+                is_retry = False
+            if is_retry:
                 return receipt
-        return full_candidature
+
+        if not receipts:
+            return None
+        first = receipts[0]
+        raise errors.IdempotencyKeyReused(
+            key=key, chain=first.chain, at=first.at.isoformat(), nomination=first.id, id=first.id, variant="proposal"
+        )
 
     def _ask_if_namesake(
         self, actor: Actor, submitted_candidature: Candidature, omitted_fields: Collection[str]

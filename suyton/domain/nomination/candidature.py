@@ -103,6 +103,11 @@ class Candidature:
         }
         return {name: value for name, value in map_hashed_fields(self).items() if name not in omitted_fields}
 
+    def contradicts_details_of(self, case: Nomination) -> bool:
+        """Return whether the case states another birth or staff number, which `hashed_input` would not show."""
+        pairs = (self.birth, case.birth), (self.staff_number, case.staff_number)
+        return any(stated and stored and stated != stored for stated, stored in pairs)
+
     @property
     def nomination_id(self) -> str:
         """The id: unique per subject, award and round or, outside a bloc, year and achievement."""
