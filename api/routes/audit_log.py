@@ -1,9 +1,10 @@
 """The route that searches the audit log."""
 
+import re
 from typing import Annotated
 
 from fastapi import APIRouter, Depends, Query
-from pydantic import AwareDatetime
+from pydantic import AwareDatetime, BeforeValidator
 
 from api.routes.paging import RequestedPage
 from api.routes.read_dependencies import CallerVisibility, narrow_to_case
@@ -16,6 +17,14 @@ from suyton.adapters.persistence.history.entry_filters import HistoryFilter
 from suyton.domain.audit import SealedEntry
 
 router = APIRouter(tags=["work"], route_class=JsonRoute)
+
+
+def _restore_plus_sign(text: str) -> str:
+    """Read `17:00:00 07:00` as `17:00:00+07:00`, because a plus sign in a URL arrives as a space."""
+    return re.sub(r"(:[\d.]+) (\d\d:\d\d)$", r"\1+\2", text)
+
+
+TimeInUrl = Annotated[AwareDatetime, BeforeValidator(_restore_plus_sign)]
 
 
 def build_audit_filter(
@@ -32,8 +41,8 @@ def build_audit_filter(
     stage: str = "",
     account_id: str = "",
     tag: str = "",
-    since: AwareDatetime | None = None,
-    before: AwareDatetime | None = None,
+    since: TimeInUrl | None = None,
+    before: TimeInUrl | None = None,
     signer_id: str = "",
 ) -> HistoryFilter:
     filters = HistoryFilter(
