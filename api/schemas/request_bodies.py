@@ -80,12 +80,8 @@ class Proposal(RequestBody):
         ),
         CleanText,
     ] = ""
-    ask_about_namesakes: Annotated[
-        bool,
-        Field(
-            description="Refuse with `possible_namesake` if in doubt; implied by the three fields above. Otherwise a namesake at another workplace gets a separate record."
-        ),
-    ] = False
+    ask_about_namesakes: bool = True
+    """It has no effect: a nominee who may be somebody on record is always refused with `possible_namesake`."""
     nationality: Annotated[Line, Field(description="Of a person. Left out: Vietnamese.")] = ""
     is_posthumous: bool = False
     state_order: Annotated[Line, Field(description="Which order or medal of the State, with its class.")] = ""
@@ -132,8 +128,7 @@ class Proposal(RequestBody):
         return Candidature(**values, achievement_name=self.achievement, workplace=self.address, particulars=particulars)
 
     def list_omitted_fields(self) -> frozenset[str]:
-        declined_fields = set() if self.ask_about_namesakes else {"ask_about_namesakes"}
-        return frozenset(type(self).model_fields.keys() - self.model_fields_set | declined_fields)
+        return frozenset(type(self).model_fields.keys() - self.model_fields_set)
 
 
 MULTIPART_PROPOSAL = {

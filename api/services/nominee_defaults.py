@@ -26,7 +26,7 @@ def map_default_details(
                 "honorific": latest_case.particulars.honorific or "",
                 "post": latest_case.particulars.post,
                 "nationality": latest_case.particulars.nationality,
-                "occupation": latest_case.occupation or "",
+                "occupation": next((case.occupation for case in reversed(readable_cases) if case.occupation), ""),
             }
         details_by_record_id[record.id] = details
     return details_by_record_id

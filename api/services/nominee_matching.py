@@ -1,14 +1,13 @@
 """Matches a proposal's nominee to a stored record, in the same way for forms, API requests and spreadsheet rows."""
 
 from collections.abc import Iterable, Mapping
-from contextlib import suppress
 from dataclasses import dataclass, replace
 from datetime import datetime
 from functools import cached_property
 
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.records.identity_match_loading import RecordCandidates
-from suyton.domain.errors import DomainError, SubjectElsewhere, Unknown
+from suyton.domain.errors import DomainError, SubjectElsewhere
 from suyton.domain.name_matching import KnownNames, is_same_name
 from suyton.domain.nomination import home_unit
 from suyton.domain.nomination.candidature import Candidature
@@ -174,7 +173,7 @@ class NomineeFinder:
         if candidature.record_unit_id not in self._readable_unit_ids:
             raise SubjectElsewhere(subject=candidature.subject_id)
 
-        record = self._find_record(candidature.subject_id)
+        record = self._database.subject_records.find_subject(candidature.subject_id)
         is_record_in_unit = record is not None and self._record_belongs_to_unit(record, candidature.record_unit_id)
         name = candidature.subject_name or (record.name if record and is_record_in_unit else "")
 
@@ -197,11 +196,6 @@ class NomineeFinder:
     def _record_belongs_to_unit(self, record: Subject, unit_id: str) -> bool:
         is_inherited = self._units.resolve_active_unit_id(record.unit_id, self._today) == unit_id
         return record.unit_id == unit_id or (is_inherited and record.id != record.unit_id)
-
-    def _find_record(self, record_id: str) -> Subject | None:
-        with suppress(Unknown):
-            return self._database.subject_records.subject(record_id)
-        return None
 
     def is_name_of_proposer(self, name: str) -> bool:
         return is_name_of_unit(name, self._units.get_history(self.unit_id).all_names, self._province.name)
@@ -293,7 +287,7 @@ class NomineeFinder:
                 return record.id
 
         new_id = build_new_record_id(identity, self._candidates.by_id)
-        while record_of_other := self._find_record(new_id):
+        while record_of_other := self._database.subject_records.find_subject(new_id):
             self._candidates.add(record_of_other)  # renamed since its id was derived
             new_id = build_new_record_id(identity, self._candidates.by_id)
         return new_id

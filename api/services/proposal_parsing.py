@@ -7,16 +7,16 @@ from enum import StrEnum
 from typing import TypeVar
 
 from suyton.adapters.persistence.database import Database
-from suyton.domain.errors import FactInvalid, FactsOfOtherUnit
+from suyton.domain.errors import FactInvalid, FactsOfOtherUnit, NameInCapitals
 from suyton.domain.movement.name_evasion_checks import check_movement_identified
-from suyton.domain.name_matching import fix_all_caps, has_visible_text, strip_namesake_suffix
+from suyton.domain.name_matching import check_not_in_capitals, has_visible_text
 from suyton.domain.nomination.candidature import (
     Candidature,
     check_year_follows_achievement,
     is_ready_for_new_attempt,
     match_or_create_achievement_id,
 )
-from suyton.domain.nomination.nominee_details import Honorific, Particulars, requires_state_order
+from suyton.domain.nomination.nominee_details import Honorific, Particulars
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.record.declared_facts import SUPPORTING_FACT_KINDS
 from suyton.domain.record.identity import read_typed_birth
@@ -124,13 +124,15 @@ def _read_nominee_details(submitted_values: Mapping[str, str], kind: SubjectKind
     )
 
 
-def suggest_fix_for_all_caps_name(candidature: Candidature | Nomination, submitted_name: str) -> str:
-    """Return the usual spelling of a name typed in capitals; "" if it needs no fix or a record supplies the name."""
-    name = " ".join(submitted_name.split())
-    if strip_namesake_suffix(candidature.subject_name) != strip_namesake_suffix(name):
-        return ""
-    fixed_name = fix_all_caps(name, is_person=candidature.subject_kind in NON_UNIT_SUBJECT_KINDS)
-    return "" if fixed_name == name else fixed_name
+def check_nominee_name(database: Database, candidature: Candidature) -> None:
+    """Raise NameInCapitals, unless the name is that of the nominee's record, which documents print in any case."""
+    try:
+        is_person = candidature.subject_kind in NON_UNIT_SUBJECT_KINDS
+        check_not_in_capitals(candidature.subject_name, "subject_name", is_person=is_person)
+    except NameInCapitals:
+        record = database.subject_records.find_subject(candidature.subject_id)
+        if not (candidature.is_other_unit_itself or (record and record.name == candidature.subject_name)):
+            raise
 
 
 def lacks_occupation(candidature: Candidature | Nomination) -> bool:
@@ -153,10 +155,6 @@ def list_grounds(rule: AwardRule, candidature: Candidature | Nomination) -> tupl
 def requires_choice_of_ground(rule: AwardRule, candidature: Candidature | Nomination) -> bool:
     """Return whether the unit must choose the standard itself, because the letter to the Government depends on it."""
     return rule.is_decided_above and len(list_grounds(rule, candidature)) > 1
-
-
-def is_state_order_name_missing(candidature: Candidature, rule: AwardRule) -> bool:
-    return requires_state_order(rule) and not candidature.particulars.state_order
 
 
 def may_declare_facts(actor: Actor, candidature: Candidature, at: datetime) -> bool:

@@ -1,4 +1,4 @@
-"""``suyton migrate --dry-run``: say which open cases, facts and own rules this version affects, and change nothing."""
+"""``suyton migrate --dry-run``: say which open cases, absences, facts and own rules this version affects, and change nothing."""
 
 import sqlite3
 from collections import defaultdict
@@ -12,11 +12,16 @@ from sqlalchemy import Engine
 
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.maintenance.backup import back_up_database, restore_to_temp_database
-from suyton.adapters.persistence.maintenance.upgrade_queries import StoredRuleUse, read_stored_rule_use
+from suyton.adapters.persistence.maintenance.upgrade_queries import (
+    StoredRuleUse,
+    list_absences_needing_administrator,
+    read_stored_rule_use,
+)
 from suyton.adapters.persistence.schema_revision import get_latest_migration_revision, read_schema_revision
 from suyton.adapters.rules import RulePacks
 from suyton.adapters.rules.archived_rulebooks import check_edition_unchanged
 from suyton.cli.rules import list_rule_errors
+from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.rules.pack_display import extract_pack_name
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.sitting_and_decision_rules import CaseRules
@@ -26,6 +31,7 @@ from suyton.domain.rules.upgrade_effects import (
     map_counted_attestations,
     map_several_leading_places,
 )
+from suyton.domain.working_days import start_of_day, to_local_date
 from suyton.process import CannotStart
 
 
@@ -54,6 +60,8 @@ def describe_upgrade(engine: Engine, overlay: str, today: date) -> Iterator[str]
         "What `suyton verify` will report of open nominations": _describe_violations(
             engine, rule_use, revision < latest_revision
         ),
+        "State orders without a name": _describe_unnamed_state_orders(rule_use),
+        "Absences": _describe_absences(engine, today),
         "Rounds": _describe_rounds(rule_use) if revision < latest_revision else (),
         "Facts on record": _describe_facts(rule_use, packs, packs_by_province),
         "The province's own rules": _describe_own_rules(packs, packs_by_province, today),
@@ -123,6 +131,27 @@ def _copy_and_migrate(url: str) -> Iterator[Database]:
         with restore_to_temp_database(file, url) as copy_url, Database.connect(copy_url) as copy:
             copy.migrate()
             yield copy
+
+
+def _describe_unnamed_state_orders(rule_use: StoredRuleUse) -> Iterator[str]:
+    for case in rule_use.open_cases:
+        if not case.particulars.lacks_state_order(case.award_id):
+            continue
+        if case.stage is NominationStage.FORWARDED:
+            yield f"! {case.id}: its letter was issued without the order's name. Tell the higher level which is meant."
+        else:
+            yield (
+                f"! {case.id}: its letter cannot be drafted or signed. The standing body withdraws the draft, "
+                "if there is one, and names the order with “Correct a typing slip”."
+            )
+
+
+def _describe_absences(engine: Engine, today: date) -> Iterator[str]:
+    for absent_id, substitute_id, ends_at in list_absences_needing_administrator(engine, start_of_day(today)):
+        yield (
+            f"! {absent_id} chose {substitute_id}, of another unit, as substitute before {to_local_date(ends_at)}. "
+            "Only an administrator may now choose so. The absence goes on unless it is ended."
+        )
 
 
 def _describe_rounds(rule_use: StoredRuleUse) -> Iterator[str]:

@@ -6,6 +6,7 @@ from collections.abc import Container, Iterable, Mapping
 from functools import lru_cache
 from itertools import pairwise
 
+from suyton.domain.errors import NameInCapitals
 from suyton.domain.hashing import hash_text
 
 _INVISIBLE_CHARS = re.compile(
@@ -125,6 +126,13 @@ def fix_all_caps(name: str, *, is_person: bool = False) -> str:
         previous_phrase = phrase
         previous_place_name = place_name
     return recased_name[0].upper() + recased_name[1:]
+
+
+def check_not_in_capitals(name: str, field: str, *, is_person: bool = False) -> None:
+    """Raise NameInCapitals, since documents would print the name as it is typed."""
+    usual_spelling = fix_all_caps(name, is_person=is_person)
+    if usual_spelling != name:
+        raise NameInCapitals(field=field, better=usual_spelling)
 
 
 def _recase_unit_type(text: str) -> str:

@@ -28,6 +28,7 @@ REFUSALS_BY_REASON = {
         "file_missing",
         "missing act_parsing",
         "missing act_submission agency_id",
+        "missing blocs name",
         "missing signing_certificates holder",
         "missing form_parsing",
         "missing subject_records earlier_id",
@@ -54,8 +55,10 @@ REFUSALS_BY_REASON = {
         "missing proposal_validation subject_name",
         "missing proposals achievement",
         "missing units decision_number",
+        "missing units name",
         "missing signing_assignments number",
         "missing units reason",
+        "namesake_unanswered",
         "of_criterion",
         "paper_missing",
         "password_wrong",
@@ -63,6 +66,7 @@ REFUSALS_BY_REASON = {
         "sitting_not_past",
         "tick_or_remark_missing",
         "unanswered",
+        "unit_reason_missing",
     ],
     "The case changed after it was read. A program asks for this check with `expected_revision`.": [
         "case_moved",
@@ -71,9 +75,6 @@ REFUSALS_BY_REASON = {
     ],
     "The API takes a proposal without a standard, and the appraisal then finds one.": [
         "missing proposal_requirements ground_id",
-    ],
-    "A program asks for this check with `ask_about_namesakes`.": [
-        "namesake_unanswered",
     ],
     "It concerns how a form works: its token, hidden fields, buttons, blank cells or saved draft.": [
         "DraftOutdated",
@@ -101,19 +102,9 @@ REFUSALS_BY_REASON = {
         "table_unreadable",
         "too_many_ticked",
     ],
-    "The API warns instead, because it accepts every request that a release accepted.": [
-        "missing returned_dossier_warnings reason",
+    "The API warns instead, since no award or paper is wrong without these.": [
         "missing proposal_validation occupation",
         "missing proposal_validation summary",
-    ],
-    "The API lacks this rule, in whole or in part. This group must only shrink.": [
-        "in_capitals",  # It warns of a nominee's name, but not of a corrected one, a unit's or an account's.
-        "missing citation_editing merit",
-        "missing exemplars",  # It accepts a figure or a step without a name.
-        "missing hand_signed_entry print_version",  # It takes the print that the scan shows, or else guesses.
-        "missing proposal_validation state_order",
-        "nobody_present",  # With `postpone_to`, it postpones the sitting.
-        "unit_reason_missing",  # It needs no reason to adopt a self-score that was raised after its cross-check.
     ],
 }
 """`missing` stands for many checks, so it is listed with its module and, if that is a literal, its field."""

@@ -108,3 +108,14 @@ def test_a_dry_run_lists_what_verify_would_report_of_open_cases(database_file, c
     (line,) = (line for line in capsys.readouterr().out.splitlines() if "counts in 2019" in line)
     assert case_id in line
     assert dump(database_file) == before
+
+
+@pytest.mark.parametrize("version", ["1.0.0"])
+def test_a_dry_run_lists_the_open_state_orders_without_a_name(database_file, capsys):
+    case_id = "2026.so-khoa-hoc.state_order.so-khoa-hoc-ba-nguyen-thu-oanh"
+    for order, is_listed in (("“Huân chương Lao động” hạng Ba", False), ("", True)):
+        with closing(sqlite3.connect(database_file)) as connection, connection:
+            update = "UPDATE nominations SET state = json_set(state, '$.particulars.state_order', ?) WHERE id = ?"
+            connection.execute(update, [order, case_id])
+        assert run(["migrate", "--dry-run"]) == 0
+        assert (f"! {case_id}: its letter cannot be drafted or signed." in capsys.readouterr().out) is is_listed

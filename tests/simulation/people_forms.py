@@ -56,7 +56,7 @@ def name_nominee(form: "Form", unit_id: str) -> dict[str, Any]:
     if (own := [record for record in people if record.unit_id == unit_id]) and form.chance(0.35):
         record = form.pick(own)
         return {"subject_id": record.id, "subject_name": record.name}
-    asks = {"subject_id": LEFT_OUT, "ask_about_namesakes": form.pick((LEFT_OUT, True))}
+    asks = {"subject_id": LEFT_OUT, "ask_about_namesakes": form.pick((LEFT_OUT, False))}
     if people and form.chance(0.5):
         record = form.pick(people)
         return asks | {"subject_name": record.name, "birth": record.birth, "address": record.workplace}

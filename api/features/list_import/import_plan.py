@@ -190,7 +190,7 @@ def find_all_caps_name_errors(row: SpreadsheetEntry, field_id: str, *, is_person
     name = row.values[field_id]
     suggested_name = fix_all_caps(name, is_person=is_person)
     if suggested_name != name:
-        yield row.build_cell_error(field_id, "fault.in_capitals", better=suggested_name)
+        yield row.build_cell_error(field_id, "error.name_in_capitals", better=suggested_name)
 
 
 def find_unprintable_name_errors(ctx: ImportContext, row: SpreadsheetEntry, *field_ids: str) -> Iterator[CellError]:

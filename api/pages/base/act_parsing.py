@@ -10,7 +10,6 @@ from types import UnionType
 from typing import Annotated, Any, Literal, TypeVar, Union, get_args, get_origin
 
 from api.pages.base.form_parsing import CHOICE_FIELD_PREFIX, Form, FormError, read_fields_collecting_errors
-from suyton.domain.accounts.requests import AdmitPerson, RenamePerson
 from suyton.domain.accounts.state import Successor
 from suyton.domain.ballot.ballot import Choice
 from suyton.domain.ballot.paper_count import PaperVotes
@@ -30,7 +29,6 @@ from suyton.domain.request import (
 from suyton.domain.roles_and_permissions import Actor
 from suyton.domain.sitting.state import Guest
 from suyton.domain.units.document_settings import OwnBasis
-from suyton.domain.units.province_requests.administration import FoundProvince
 
 OpeningT = TypeVar("OpeningT", bound=Opening)
 
@@ -88,8 +86,6 @@ def _parse_request_fields(
                 _parse_form_field, form, name, type_hint, is_required=name not in optional_names
             )
 
-    for name, is_person in _NAME_FIELDS.get(request_class, {}).items():
-        readers_by_field[name] = partial(form.require_name_not_all_caps, name, is_person=is_person)
     for name in _ZERO_IF_BLANK & readers_by_field.keys():
         readers_by_field[name] = partial(_parse_number_or_zero, form, name)
     if erasable_names := list_erasable_fields(request_class):
@@ -114,13 +110,6 @@ def _list_erased_fields(form: Form, erasable_names: Iterable[str]) -> tuple[str,
 
 _OPTIONAL_IF_FILLED: Mapping[type[Request[Any]], Mapping[str, str]] = {ReturnForSupplement: {"reason": "to_bring"}}
 """Required fields that may be blank if another field, the value here, is filled in."""
-
-_NAME_FIELDS: Mapping[type[Request[Any]], Mapping[str, bool]] = {
-    AdmitPerson: {"name": True},
-    RenamePerson: {"name": True},
-    FoundProvince: {**dict.fromkeys(("name", "standing_body_name", "council_name"), False), "keeper_name": True},
-}
-"""The name fields of each request, and whether each is a person's name."""
 
 
 def _parse_form_field(form: Form, name: str, type_hint: Any, *, is_required: bool) -> Any:

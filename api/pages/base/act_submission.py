@@ -57,13 +57,12 @@ async def submit_act_form(
     act_name: str,
     render_form: ShowPage,
     redirect_to: str = "",
-    check: Callable[[Request[Any]], None] | None = None,
     describe: Callable[[Request[Any]], ActEffects] | None = None,
 ) -> Response:
     """Submit the posted form as the act `act_name` on the case `type:id`.
 
-    Redirect to the case's page by default. `check` runs in a thread, and may raise FormError. `describe` builds
-    the review of an act whose effect does not depend on what others do to the case meanwhile.
+    Redirect to the case's page by default. `describe` builds the review of an act whose effect does not depend on
+    what others do to the case meanwhile.
     """
     build_review_rows = describe or partial(_describe_next_stage_and_notice, ctx, chain)
     request_class = get_request_class_or_404(request_classes, act_name)
@@ -71,8 +70,6 @@ async def submit_act_form(
     async def review_and_submit_act(form: Form) -> AnyReceipt:
         files = await store_uploaded_files(ctx, form)
         request = parse_act_request(form, request_class, ctx.actor, files).with_input_hash()
-        if check:
-            await run_in_threadpool(check, request)
         await require_review_confirmed(ctx, form, request_class, lambda: Review(build_review_rows(request)))
 
         needs_unchanged_case = (

@@ -14,7 +14,7 @@ from api.pages.base.context import PageContext
 from api.pages.nominations.record_rename_warnings import describe_other_uses
 from api.pages.nominations.view_model import NominationView
 from suyton.domain.nomination import requests as nomination_requests
-from suyton.domain.nomination.outcomes_and_incidents import CHOSEN_HOLD_CAUSES, HoldCause
+from suyton.domain.nomination.outcomes_and_incidents import DIRECT_HOLD_CAUSES
 from suyton.domain.nomination.procedure import LISTED_STAGES, NominationStage
 from suyton.domain.nomination.state import Nomination, get_complaint_answerer_role
 from suyton.domain.record.record import Answer
@@ -95,7 +95,7 @@ def _list_return_warnings(ctx: PageContext, nomination: Nomination) -> list[str]
     if not nomination.rests_on_council_vote:
         return []
     warnings = [ctx.say("page.spelling.vote_lost")]
-    if nomination_requests.CorrectSpelling.is_called_for(nomination):
+    if nomination_requests.CorrectSpelling.may_reword(nomination):
         warnings.append(ctx.say("page.spelling.instead_of_return"))
     return warnings
 
@@ -132,16 +132,26 @@ def _build_spelling_form_options(
 ) -> FormOptions:
     nomination = case.nomination
     particulars = nomination.particulars
-    is_person = nomination.subject_kind is SubjectKind.INDIVIDUAL
+    order_options = {"state_order": [(order, order) for order in case.award_rule.orders]}
+    order_default = {"state_order": particulars.state_order}
+    if not nomination_requests.CorrectSpelling.may_reword(nomination):
+        word_fields = ("name", "honorific", "post", "address", "printed_details")
+        return FormOptions(order_options, order_default, hidden=word_fields)
+
+    hidden_fields = [] if nomination.subject_kind is SubjectKind.INDIVIDUAL else ["honorific", "post"]
+    if not nomination_requests.CorrectSpelling.may_name_state_order(nomination):
+        hidden_fields.append("state_order")
     return FormOptions(
+        order_options,
         defaults={
+            **order_default,
             "name": nomination.subject_name,
             "honorific": particulars.honorific or "",
             "post": particulars.post,
             "address": particulars.address,
             "printed_details": particulars.printed_details,
         },
-        hidden=() if is_person else ("honorific", "post"),
+        hidden=hidden_fields,
         intro=list(_introduce_spelling_form(ctx, case))
         if nomination_requests.CorrectSpelling in offered_requests
         else [],
@@ -162,7 +172,6 @@ def _introduce_spelling_form(ctx: PageContext, case: NominationView) -> Iterator
 
 
 def _build_hold_form_options(ctx: PageContext, nomination: Nomination) -> FormOptionsByRequest:
-    causes = [cause for cause in CHOSEN_HOLD_CAUSES if cause is not HoldCause.CONSULTATION]
     hold_options = [
         (hold.id, f"{ctx.get_label('hold_cause', hold.cause)}: {hold.note or hold.reason}")
         for hold in nomination.open_holds
@@ -170,7 +179,7 @@ def _build_hold_form_options(ctx: PageContext, nomination: Nomination) -> FormOp
     is_in_draft = nomination.stage is NominationStage.IN_SIGNING
     return {
         nomination_requests.OpenHold: FormOptions(
-            {"cause": ctx.build_select_options("hold_cause", causes)},
+            {"cause": ctx.build_select_options("hold_cause", DIRECT_HOLD_CAUSES)},
             intro=[ctx.say("page.nomination.hold_leaves_draft")] if is_in_draft else [],
             is_irreversible=True,
         ),

@@ -108,9 +108,7 @@ def _read_column(form: Form, grid: ScoreGrid, unit_score: ScoreLine, is_correcti
         reason=reason,
         final_points=points,
         total=total,
-        is_above_voided_cross_check=not is_correction
-        and unit_score.is_raised_since_check
-        and unit_score.is_above_check(total),
+        is_above_voided_cross_check=not is_correction and unit_score.is_above_voided_check(total),
         errors=tuple(errors),
         earlier_reasons={cell.criterion.code: cell.final_entry.reason for cell in cells if cell.final_entry},
     )

@@ -11,6 +11,7 @@ from suyton.domain.decision.printed_drafts import (
     Print,
     check_scan_has_no_cover,
     check_scan_is_not_draft,
+    check_scan_shows_version,
     choose_print_version,
     read_print_version_from_qr,
 )
@@ -26,7 +27,7 @@ def attach_scan_and_print_version(
     """Return the request with its scan as one PDF, and with the print version that the scan shows.
 
     Raises:
-        ScanIsDraft, ScanOfOtherDecision, ScanOfOtherPrint, and as :meth:`FileAccess.combine_uploads_into_scan`.
+        ScanIsDraft, ScanOfOtherDecision, ScanOfOtherPrint, PrintVersionMissing, and as :meth:`FileAccess.combine_uploads_into_scan`.
     """
     if not request.attached_files:
         return request
@@ -40,8 +41,7 @@ def attach_scan_and_print_version(
         version = choose_print_version(request.print_version, version_on_scan, prints)
         request = replace(request, print_version=version)
     else:
-        # A correction keeps the entry's version. This call only raises ScanOfOtherPrint if the scan shows another.
-        choose_print_version(decision.print_version, version_on_scan, prints)
+        check_scan_shows_version(decision.print_version, version_on_scan)  # a correction keeps the entry's version
     return replace(request, scan=scan.document, photos=())
 
 

@@ -5,12 +5,13 @@ from dataclasses import replace
 from datetime import UTC, datetime
 
 from api.services.default_years import get_year_under_review
+from api.services.nominee_defaults import map_default_details
 from api.services.nominee_matching import NomineeFinder, SubmittedNominee
-from api.services.proposal_parsing import match_achievement
+from api.services.proposal_parsing import lacks_occupation, match_achievement
 from api.services.queries.proposable_awards import can_unit_still_propose
+from api.services.visibility import compute_visibility
 from suyton.adapters.persistence.database import Database
 from suyton.domain.errors import BlocNotAcceptingNominations, ListFact, NotAuthorised, PossibleNamesake, UnitNeeded
-from suyton.domain.name_matching import is_same_name
 from suyton.domain.nomination.candidature import (
     Candidature,
     fill_in_only_allowed_kinds,
@@ -22,6 +23,7 @@ from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.record.identity import describe_record
 from suyton.domain.roles_and_permissions import Actor, Role
 from suyton.domain.round.state import build_round_id
+from suyton.domain.rules.award_rules import Occupation
 from suyton.domain.working_days import to_local_date
 from suyton.ports import Rulebooks
 
@@ -38,7 +40,7 @@ def fill_proposal_defaults(
     """Fill in omitted fields; raise NotAuthorised, UnitNeeded, BlocNotAcceptingNominations, PossibleNamesake, AwardUnknown, RouteUnknown or AwardOnlyForBlocUnits.
 
     The defaults are the actor's only unit, the achievement's year or the year under review, the bloc's open round, the
-    award's only options, and the subject with the given name in the unit's records. With
+    award's only options, the subject with the given name in the unit's records, and their last occupation. With
     ``new_details_are_ambiguous``, a record that lacks the given birth or staff number counts as a possible namesake.
     """
     now = datetime.now(UTC)
@@ -78,12 +80,9 @@ def fill_proposal_defaults(
         rules_by_award_id={award_rule.id: award_rule},
         at=now,
     )
-    candidature = _fill_nominee(
-        finder,
-        fill_in_only_allowed_kinds(candidature, award_rule, omitted_fields),
-        omitted_fields,
-        new_details_are_ambiguous,
-    )
+    candidature = fill_in_only_allowed_kinds(candidature, award_rule, omitted_fields)
+    candidature = _fill_nominee(finder, candidature, new_details_are_ambiguous)
+    candidature = _fill_occupation(database, actor, candidature, now)
     if candidature.round_id or candidature.home_unit_id or not route_begins_in_bloc(candidature, award_rule):
         # The default year depends on the commendation type, which was filled in only just above.
         default_year = today.year if needs_date_for_earlier_year(candidature, award_rule) else year_under_review
@@ -111,14 +110,8 @@ def _build_round_error_facts(database: Database, unit_id: str, year: int) -> dic
     return {"variant": "no_bloc"}
 
 
-def _fill_nominee(
-    finder: NomineeFinder, candidature: Candidature, omitted_fields: Collection[str], new_details_are_ambiguous: bool
-) -> Candidature:
-    """Link the candidature to its nominee's record; raise PossibleNamesake if the match is uncertain.
-
-    API clients that send neither ``ask_about_namesakes`` nor identifying details get that error only if
-    several records have the name.
-    """
+def _fill_nominee(finder: NomineeFinder, candidature: Candidature, new_details_are_ambiguous: bool) -> Candidature:
+    """Link the candidature to its nominee's record; raise PossibleNamesake if the match is uncertain."""
     if candidature.home_unit_id == candidature.unit_id:
         candidature = replace(candidature, home_unit_id="")
     if candidature.subject_id:
@@ -133,15 +126,16 @@ def _fill_nominee(
     if not (match.is_in_doubt or (new_details_are_ambiguous and has_new_details)):
         return match.candidature
 
-    identifying_details = (candidature.birth, candidature.staff_number, candidature.home_unit_id)
-    is_older_client = "ask_about_namesakes" in omitted_fields and not any(identifying_details)
-    if is_older_client:
-        namesakes = [record for record in match.matches if is_same_name(record.name, name)]
-        if candidature.workplace:
-            namesakes = [record for record in namesakes if is_same_name(record.workplace, match.as_new.workplace)]
-        if len(namesakes) <= 1:
-            return match.use_record(namesakes[0]) if namesakes else match.as_new
-
     records_text = "; ".join(f"{record.id} ({describe_record(record)})" for record in match.matches)
     record_ids = ListFact(record.id for record in match.matches)
     raise PossibleNamesake(name=name, records=records_text, subject_ids=record_ids, new_id=match.as_new.subject_id)
+
+
+def _fill_occupation(database: Database, actor: Actor, candidature: Candidature, at: datetime) -> Candidature:
+    """Give a returning nominee the occupation with which the form would start."""
+    record = database.subject_records.find_subject(candidature.subject_id) if lacks_occupation(candidature) else None
+    if record is None:
+        return candidature
+    visibility = compute_visibility(database.case_queries, actor, at)
+    occupation = map_default_details(database, visibility, [record])[record.id].get("occupation")
+    return replace(candidature, occupation=Occupation(occupation) if occupation else None)

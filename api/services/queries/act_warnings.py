@@ -6,18 +6,13 @@ from datetime import datetime
 from api.services.annulled_votes import mark_annulled_results
 from api.services.nominee_move_warnings import MoveWarnings
 from api.services.papers.dependencies import PaperSources, Reader
-from api.services.proposal_parsing import (
-    lacks_occupation,
-    lacks_summary,
-    requires_choice_of_ground,
-    suggest_fix_for_all_caps_name,
-)
+from api.services.proposal_parsing import lacks_occupation, lacks_summary, requires_choice_of_ground
 from api.services.queries.briefed_decisions import load_briefed_decisions
 from api.services.queries.warning_model import WarningShown
 from api.services.sitting_and_decision_rules import load_sitting_rulebook
 from api.services.visibility import compute_visibility
 from suyton.adapters.persistence.database import Database
-from suyton.domain.audit import OPEN_DOSSIERS_FACT, Receipt
+from suyton.domain.audit import Receipt
 from suyton.domain.roles_and_permissions import Actor
 from suyton.domain.sitting.same_day_quotas import get_meeting_day, list_shared_quotas
 from suyton.wording import Language, Wording
@@ -38,11 +33,9 @@ class ActWarnings:
     def moves(self) -> MoveWarnings:
         return MoveWarnings(self.database, self.wording, self.language, self.actor, self.at)
 
-    def list_for_proposal(self, receipt: Receipt, *, submitted_name: str, summary: str) -> tuple[WarningShown, ...]:
+    def list_for_proposal(self, receipt: Receipt, *, summary: str) -> tuple[WarningShown, ...]:
         case = self.sources.case_queries.get_nomination(receipt.id)
         warnings = []
-        if usual_spelling := suggest_fix_for_all_caps_name(case, submitted_name):
-            warnings.append(self._build_warning("name_in_capitals", better=usual_spelling))
         if lacks_occupation(case):
             warnings.append(self._build_warning("occupation_missing"))
         if lacks_summary(summary):
@@ -53,19 +46,6 @@ class ActWarnings:
 
     def list_for_unit_decision(self, receipt: Receipt) -> tuple[WarningShown, ...]:
         return self.moves.list_warnings([self.sources.case_queries.get_nomination(receipt.id)])
-
-    def list_for_bloc_vote(self, receipt: Receipt) -> tuple[WarningShown, ...]:
-        """Warn of each returned dossier that a ballot or a count from paper left out without a reason."""
-        entries = self.sources.case_queries.list_chain_entries(receipt.chain)
-        entry = next(sealed_entry.entry for sealed_entry in entries if sealed_entry.sequence == receipt.sequence)
-        skipped_ids = entry.facts.get(OPEN_DOSSIERS_FACT)
-        if entry.reason or not skipped_ids:
-            return ()
-
-        cases = [self.sources.case_queries.get_nomination(nomination_id) for nomination_id in skipped_ids.split(", ")]
-        return tuple(
-            self._build_warning("returned_dossier_skipped", unit=case.unit_name, award=case.award_id) for case in cases
-        )
 
     def list_for_council_count(self, sitting_id: str) -> tuple[WarningShown, ...]:
         """Warn of each quota of which another sitting of that day has used places."""

@@ -27,6 +27,7 @@ from suyton.domain.accounts.state import (
 )
 from suyton.domain.audit import Entry
 from suyton.domain.endpoint_declaration import Endpoint
+from suyton.domain.name_matching import check_not_in_capitals
 from suyton.domain.procedure import Act, Change, Permit, Scopes
 from suyton.domain.request import Reason, Remark, Request
 from suyton.domain.roles_and_permissions import STAND_IN_ROLES, Appointment, Role
@@ -85,6 +86,7 @@ class AdmitPerson(OnPerson):
                "office": "unit_officer/ban-dan-toc", "begins_on": "2026-01-01"}  # fmt: skip
     refusals = [
         errors.NameHasLineBreak,
+        errors.NameInCapitals,
         errors.LoginUnfit,
         errors.LoginTaken,
         errors.OfficeUnknown,
@@ -95,6 +97,7 @@ class AdmitPerson(OnPerson):
     def apply_change(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
         if not LOGIN_PATTERN.fullmatch(self.login):
             raise errors.LoginUnfit(login=self.login)
+        check_not_in_capitals(self.name, "name", is_person=True)
         change = _add_appointment(case, self.office, self.begins_on, self.ends_on, act.at)
         return replace(change, facts={"login": case.login, "name": case.name, **change.facts})
 
@@ -174,7 +177,8 @@ class Relieve(OnPerson):
 class EnterAbsence(OnPerson):
     """Record an absence, during which a substitute holds the person's offices.
 
-    It replaces an earlier absence that it overlaps. Nobody may name themselves as the substitute.
+    It replaces an earlier absence that it overlaps. Nobody may name themselves as the substitute. For their own
+    absence, people choose a colleague from their unit or body; only an administrator can choose anybody else.
     """
 
     substitute: str
@@ -193,6 +197,15 @@ class EnterAbsence(OnPerson):
         errors.PeriodReversed,
         errors.DeadlineInPast,
     ]
+
+    def check_substitute(self, case: Person, substitute: Person, at: datetime) -> None:
+        """Raise SubstituteUnfit or SubstituteAway unless the actor may choose this substitute."""
+        if not substitute.may_stand_in_for(case, at):
+            raise errors.SubstituteUnfit()
+        if self.actor.account_id == case.id and not substitute.is_colleague_of(case, at):
+            raise errors.SubstituteUnfit(variant="other_unit")
+        if substitute.is_absent_during(*self.compute_period(at)):
+            raise errors.SubstituteAway(name=substitute.name)
 
     def compute_period(self, at: datetime) -> tuple[datetime, datetime]:
         """Return the start of the absence (not before ``at``) and its end."""
@@ -263,9 +276,10 @@ class RenamePerson(OnPerson):
     name: str
     endpoint = Endpoint("/name", "Enter a person's new name")
     example = {"name": "Nguyễn Thị Lan"}
-    refusals = [errors.OwnAccount, errors.NameHasLineBreak]
+    refusals = [errors.OwnAccount, errors.NameHasLineBreak, errors.NameInCapitals]
 
     def apply_change(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
+        check_not_in_capitals(self.name, "name", is_person=True)
         details = {"former_name": case.name, "new_name": self.name}
         return Change(replace(case, name=self.name), details)
 

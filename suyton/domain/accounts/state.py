@@ -3,7 +3,7 @@
 Bloc leader and deputy are not among them: they are derived from the bloc's year.
 """
 
-from collections.abc import Collection
+from collections.abc import Collection, Iterable
 from dataclasses import dataclass
 from datetime import datetime
 
@@ -11,7 +11,14 @@ from suyton.domain import errors
 from suyton.domain.accounts.procedure import (
     PersonStage,
 )
-from suyton.domain.roles_and_permissions import OPERATOR_ROLES, ROLE_PROPERTIES, Appointment, Role, ScopeKind
+from suyton.domain.roles_and_permissions import (
+    OPERATOR_ROLES,
+    ROLE_PROPERTIES,
+    STAND_IN_ROLES,
+    Appointment,
+    Role,
+    ScopeKind,
+)
 from suyton.domain.units.organisation import Province
 
 
@@ -105,6 +112,9 @@ class Person:
             and not any(appointment.role in OPERATOR_ROLES for appointment in self.list_unexpired_appointments(at))
         )
 
+    def is_colleague_of(self, absent_person: "Person", at: datetime) -> bool:
+        return are_colleagues(absent_person.list_unexpired_appointments(at), self.list_unexpired_appointments(at))
+
     def is_absent_during(self, begins_at: datetime, ends_at: datetime) -> bool:
         """Return whether the person is absent, or has left, at any time in this period."""
         has_left = self.closes_at is not None and self.closes_at < ends_at
@@ -133,4 +143,20 @@ def has_appointment_ended(appointment: Appointment, at: datetime) -> bool:
 def overlaps_period(appointment: Appointment, begins_at: datetime, ends_at: datetime | None) -> bool:
     return (ends_at is None or appointment.valid_from < ends_at) and (
         appointment.valid_to is None or begins_at < appointment.valid_to
+    )
+
+
+def are_colleagues(absent_appointments: Iterable[Appointment], substitute_appointments: Iterable[Appointment]) -> bool:
+    """Return whether the substitute works in a unit or body whose role the absent person passes on.
+
+    Only an administrator may choose anybody else. A seat on the council or a duty as a substitute makes no colleague.
+    """
+    passed_scope_ids = {
+        appointment.scope_id
+        for appointment in absent_appointments
+        if appointment.role in STAND_IN_ROLES and not appointment.in_place_of
+    }
+    return any(
+        appointment.scope_id in passed_scope_ids and not appointment.in_place_of
+        for appointment in substitute_appointments
     )

@@ -15,11 +15,12 @@ from suyton.domain.decision.state import (
     Recipient,
     require_permission,
 )
+from suyton.domain.name_matching import check_not_in_capitals
 from suyton.domain.nomination.acts_from_other_cases import check_all_at_stage
 from suyton.domain.nomination.procedure import CANCELLED_STAGES, NominationStage
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.procedure import Act, Step, build_case_step
-from suyton.domain.rules.award_rules import SubjectKind
+from suyton.domain.rules.award_rules import NON_UNIT_SUBJECT_KINDS, SubjectKind
 
 
 def sort_by_subject_kind(nominations: Iterable[Nomination]) -> tuple[Nomination, ...]:
@@ -133,6 +134,8 @@ def _check_change_reason_and_content(decision: Decision) -> None:
         raise errors.ReasonMissing(act=DecisionAct.DRAFT.value)
     for recipient in decision.recipients:
         check_merit_length(recipient.corrected.merit)
+        is_person = recipient.subject_kind in NON_UNIT_SUBJECT_KINDS
+        check_not_in_capitals(recipient.corrected_name, "names", is_person=is_person)
         is_name_unchanged = recipient.corrected_name in {"", recipient.honoured_name}
         if not is_cancellation and is_name_unchanged and recipient.corrected == NO_CORRECTIONS:
             raise errors.NameUnchanged(recipient=recipient.honoured_name)

@@ -214,18 +214,28 @@ def read_print_version_from_qr(decision: Decision, qr_codes: Iterable[str]) -> i
     return int(own_matches[0]["version"] or 0) if own_matches else None
 
 
+def check_scan_shows_version(version: int | None, version_on_scan: int | None) -> None:
+    if version_on_scan and version and version_on_scan != version:
+        raise errors.ScanOfOtherPrint(on_scan=version_on_scan, version=version)
+
+
 def choose_print_version(
     entered_version: int | None, version_on_scan: int | None, prints: Sequence[Print]
 ) -> int | None:
-    """Return the version of the print with which a signed sheet is compared; None means the last print.
+    """Return the version of the print with which a signed sheet is compared; None means the first print, if any.
 
     A sheet that shows no version may be any copy of the draft, so it is compared with the first print. Raises
-    ScanOfOtherPrint if the clerk names one version and the scan shows another.
+    ScanOfOtherPrint if the clerk names one version and the scan shows another, and PrintVersionMissing if the draft
+    was printed again and neither says which print was signed.
     """
-    if version_on_scan and entered_version and version_on_scan != entered_version:
-        raise errors.ScanOfOtherPrint(on_scan=version_on_scan, version=entered_version)
+    check_scan_shows_version(entered_version, version_on_scan)
     first_version = prints[0].version if prints and version_on_scan == 0 else None
-    return entered_version or version_on_scan or first_version
+    version = entered_version or version_on_scan or first_version
+
+    last_print = find_print(prints, version=0)
+    if not version and last_print and last_print.version > 1:
+        raise errors.PrintVersionMissing(last=last_print.version)
+    return version
 
 
 _DRAFT_FOOTER_TEXTS = ("Mã tra cứu", "Bản in số")

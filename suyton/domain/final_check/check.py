@@ -135,11 +135,15 @@ class FinalCheck:
             AchievementRewarded, AwardHeldOnce: at the appraisal, another case has the achievement or the award.
             AwardAlreadyHeld, AwardRepeated, PrizeAlreadyPaid: the nominee would be rewarded twice.
             NotLeading: the award is for the leader of its bloc, and its unit does not lead.
+            StateOrderUnnamed: its letter is not signed yet, and would not say which order it asks for.
             OtherTitleNotIssued: its prize was reduced by one that has not been paid.
             AllowanceUsedUp, AllowanceReasonNeeded, MovementNotEntered: the case lacks a place.
         """
         if self.evidence.lacks_required_lead and step >= Progress.DRAFTED:
             raise errors.NotLeading(name=self.case.honoured_name, award=self.case.award_id, nomination=self.case.id)
+
+        if step in {Progress.DRAFTED, Progress.SIGNED} and self.case.particulars.lacks_state_order(self.case.award_id):
+            raise errors.StateOrderUnnamed(name=self.case.honoured_name, nomination=self.case.id)
 
         blocking_progress = Progress.GRANTED if step is Progress.PROPOSED else step
         for repeat in self.list_repeats():

@@ -9,7 +9,7 @@ from suyton.domain.audit import HASHED_IF_SET, map_hashed_fields
 from suyton.domain.citation_text import check_merit_length, normalize_merit
 from suyton.domain.hashing import MAX_TEMPORAL_ID_BYTES, shorten_id
 from suyton.domain.name_matching import slugify_name
-from suyton.domain.nomination.nominee_details import Particulars
+from suyton.domain.nomination.nominee_details import Particulars, requires_state_order
 from suyton.domain.nomination.outcomes_and_incidents import Outcome
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.state import Nomination, build_nomination_id
@@ -352,6 +352,7 @@ def validate_candidature_get_route(candidature: Candidature, award: AwardRule) -
             units.
         SubjectNotAllowed: the award is not for this kind of subject.
         ParticularUnfit, StateOrderUnknown: see :meth:`Particulars.check`.
+        StateOrderMissing: the award is an order or medal of the State, and the candidature does not say which.
         MeritTooLong: the citation does not fit on a certificate.
         SubjectNameless: a subject other than the unit lacks its id or name.
         GroundUnknown: the award has no such ground.
@@ -365,6 +366,8 @@ def validate_candidature_get_route(candidature: Candidature, award: AwardRule) -
         allowed_kinds = ", ".join(kind.value for kind in subject_kinds)
         raise errors.SubjectNotAllowed(subject=candidature.subject_kind.value, allowed=allowed_kinds)
     candidature.particulars.check(candidature.subject_kind, award)
+    if requires_state_order(award) and not candidature.particulars.state_order:
+        raise errors.StateOrderMissing(orders=errors.ListFact(award.orders))
     check_merit_length(normalize_merit(candidature.merit))
     if _lacks_subject_id_or_name(candidature):
         raise errors.SubjectNameless(subject=candidature.subject_id)

@@ -11,7 +11,7 @@ from enum import StrEnum
 from typing import NamedTuple, Self
 
 from suyton.domain.ballot.ballot import LineResult, Tally, TallyLine
-from suyton.domain.errors import ObjectionOpen, ObjectionPeriodOpen, PublicationNeeded
+from suyton.domain.errors import HoldCauseReserved, ListFact, ObjectionOpen, ObjectionPeriodOpen, PublicationNeeded
 from suyton.domain.nomination.nominee_details import Particulars
 from suyton.domain.nomination.procedure import (
     CLOSED_STAGES,
@@ -109,7 +109,14 @@ class HoldCause(StrEnum):
 
 
 CHOSEN_HOLD_CAUSES = tuple(cause for cause in HoldCause if cause not in {HoldCause.LEAD_LOST, HoldCause.UNSAID})
-"""The causes that a form offers."""
+"""The causes for which the council holds an item."""
+DIRECT_HOLD_CAUSES = tuple(cause for cause in CHOSEN_HOLD_CAUSES if cause is not HoldCause.CONSULTATION)
+"""The causes for which the standing body holds a case. An agency's objection holds it without them."""
+
+
+def check_hold_cause(cause: HoldCause, allowed_causes: tuple[HoldCause, ...]) -> None:
+    if cause not in allowed_causes:
+        raise HoldCauseReserved(causes=ListFact(allowed_causes))
 
 
 class HoldConclusion(StrEnum):

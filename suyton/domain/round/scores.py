@@ -12,6 +12,7 @@ from decimal import Decimal
 
 from suyton.domain import errors
 from suyton.domain.audit import ABOVE_CHECK_FACT, CORRECTED_SCORES_FACT, UNRANKED_FACT
+from suyton.domain.name_matching import has_visible_text
 from suyton.domain.procedure import Change, drop_empty_values
 from suyton.domain.roles_and_permissions import Actor, Role
 from suyton.domain.round import score_table
@@ -272,9 +273,12 @@ def are_checks_unassigned(round_: BlocRound) -> bool:
 
 
 def adopt_final_scores(
-    round_: BlocRound, scale: Scale, final_sheets: Sequence[FilledSheet], at: datetime, rulebook: Rulebook
+    round_: BlocRound, scale: Scale, final_sheets: Sequence[FilledSheet], reason: str, at: datetime, rulebook: Rulebook
 ) -> ScoredChange:
-    """Apply the final scores. A unit may be left unranked only after the scoring deadline."""
+    """Apply the final scores. A unit may be left unranked only after the scoring deadline.
+
+    ``reason`` is that of the whole adoption.
+    """
     sheets_by_unit_id = {round_.line(sheet.unit_id).unit_id: sheet for sheet in final_sheets}
     omitted_members = [unit_score for unit_score in round_.voters if unit_score.unit_id not in sheets_by_unit_id]
     if omitted_members and at < round_.scores_due_at:
@@ -287,10 +291,9 @@ def adopt_final_scores(
     for unit_score in round_.scores:
         if unit_score.unit_id in sheets_by_unit_id:
             sheet = sheets_by_unit_id[unit_score.unit_id]
-            scores_by_unit_id[unit_score.unit_id] = (
-                sheet,
-                scale.validate_and_score(SheetKind.FINAL, unit_score, by_unit="", filled=sheet),
-            )
+            sheet_score = scale.validate_and_score(SheetKind.FINAL, unit_score, by_unit="", filled=sheet)
+            _check_raised_score_has_reason(unit_score, sheet, sheet_score.total, reason)
+            scores_by_unit_id[unit_score.unit_id] = sheet, sheet_score
 
     unranked_notes = (
         f"{unit_score.unit_name}: {unit_score.latest_score}"
@@ -298,6 +301,14 @@ def adopt_final_scores(
         if unit_score.latest_score is not None
     )
     return _apply_final_scores(round_, scores_by_unit_id, rulebook, {UNRANKED_FACT: "; ".join(unranked_notes)})
+
+
+def _check_raised_score_has_reason(unit_score: ScoreLine, sheet: FilledSheet, total: Decimal, reason: str) -> None:
+    reasons = (reason, sheet.reason, score_table.join_sheet_reasons(sheet.lines))
+    if unit_score.is_above_voided_check(total) and not any(map(has_visible_text, reasons)):
+        raise errors.DifferenceUnexplained(
+            unit=unit_score.unit_name, before=str(unit_score.last_cross_score), after=str(total), variant="raised"
+        )
 
 
 def correct_final_scores(

@@ -11,7 +11,7 @@ from enum import StrEnum
 
 from suyton.domain.errors import ChangeGivesOwnRole, LeaderIsAlsoDeputy, MemberElsewhere, NameTaken, NotAMember
 from suyton.domain.exception_kinds import USUAL
-from suyton.domain.name_matching import is_same_name
+from suyton.domain.name_matching import check_not_in_capitals, is_same_name
 from suyton.domain.procedure import Act, Procedure, Scopes, Step, build_audit_entry, define_transition
 from suyton.domain.roles_and_permissions import Role, build_bloc_year_scope
 from suyton.domain.units.lifecycle import build_role_scopes
@@ -63,9 +63,10 @@ def format_bloc_chain_name(bloc_id: str) -> str:
 
 
 def create_bloc(bloc: Bloc, blocs: Iterable[Bloc], standing_body_id: str, act: Act) -> Step[Bloc]:
-    """Create a bloc, whose members are set with its first year. Raise NotAuthorised or NameTaken."""
+    """Create a bloc, whose members are set with its first year. Raise NotAuthorised, NameInCapitals or NameTaken."""
     role_scopes = build_role_scopes(standing_body_id, bloc.province_id)
     permission = PROCEDURE.permit(BlocAct.FOUND, BlocYearStage.NEW, act.actor, role_scopes, act.at)
+    check_not_in_capitals(bloc.name, "name")
     if any(bloc.id == other_bloc.id or is_same_name(bloc.name, other_bloc.name) for other_bloc in blocs):
         raise NameTaken(name=bloc.name)
 

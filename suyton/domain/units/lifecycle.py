@@ -10,7 +10,7 @@ from dataclasses import replace
 from datetime import date, datetime
 
 from suyton.domain import errors
-from suyton.domain.name_matching import canonicalize_name, is_same_name
+from suyton.domain.name_matching import canonicalize_name, check_not_in_capitals, is_same_name
 from suyton.domain.procedure import (
     Act,
     Permit,
@@ -102,6 +102,7 @@ def create_unit(
     role_scopes = build_role_scopes(standing_body_id, new_unit.province_id)
     permission = PROCEDURE.permit(UnitAct.FOUND, UnitStage.NEW, act.actor, role_scopes, act.at)
     _check_not_blank(new_unit.name, decision_number)
+    check_not_in_capitals(new_unit.name, "name")
     if new_unit.id in units.by_id:
         raise errors.NameTaken(name=new_unit.name)
     _check_unit_name_available(units.by_id.values(), new_unit.name, new_unit.short_name, to_local_date(act.at))
@@ -163,6 +164,7 @@ def rename_unit(
         units, unit_id, UnitAct.RENAME, build_role_scopes(standing_body_id), act
     )
     _check_not_blank(new_name.name, new_name.decision_number)
+    check_not_in_capitals(new_name.name, "name")
     _check_after_last_change(unit, new_name.valid_from, _list_rename_dates(unit))
     details = _describe_renaming(unit, new_name)
     return _make_unit_step(unit, replace(unit, names=(*unit.names, new_name)), permission, act, details)
@@ -178,6 +180,7 @@ def correct_unit_spelling(
     """
     unit, permission = _require_change_permission(units, unit_id, UnitAct.RESPELL, role_scopes, act)
     _check_not_blank(name)
+    check_not_in_capitals(name, "name")
     day = to_local_date(act.at)
     other_units = [other_unit for other_unit in units.by_id.values() if other_unit.unit_id != unit_id]
     _check_unit_name_available(other_units, name, short_name, day)

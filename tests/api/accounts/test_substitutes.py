@@ -7,6 +7,7 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 
+from suyton.cli.upgrade_preview import describe_upgrade
 from suyton.domain.roles_and_permissions import Role
 from suyton.domain.working_days import HANOI, start_of_day
 from tests.api.callers import ApiClient, Json, read_problem, sign_in_client
@@ -31,12 +32,45 @@ async def fetch_appointments(person: ApiClient) -> list[Json]:
     return (await person.read("/me"))["appointments"]
 
 
+async def appoint(admin: ApiClient, login: str, office: str) -> None:
+    await admin.post_act_ok(f"/people/{login}/offices", {"office": office, "begins_on": TODAY.isoformat()})
+
+
+async def test_only_the_administrator_chooses_a_substitute_from_another_unit(admin, standing_body, sqlite_database):
+    for login in ("so-noi-vu", "so-y-te"):
+        await appoint(admin, login, "council_member/hoi-dong-tdkt")  # which makes no colleagues
+    refused = await standing_body.post_act("/people/so-noi-vu/absences", ABSENCE)
+    assert read_problem(refused) == (422, "substitute_unfit")
+    assert refused.json()["concerns"] == ["substitute"]
+    assert "ask the administrator" in refused.json()["detail"]
+
+    await admin.post_act_ok("/people/so-noi-vu/absences", ABSENCE)
+    assert "Absences: none is affected." in describe_upgrade(sqlite_database.engine, "bac-kan", TODAY)
+    longer = await standing_body.post_act("/people/so-noi-vu/absences", ABSENCE | build_period(0, 300))
+    assert read_problem(longer) == (422, "substitute_unfit"), "standing in makes no colleague either"
+
+
+async def test_an_absence_that_an_earlier_release_accepted_gets_its_receipt_and_is_listed_before_the_upgrade(
+    standing_body, sqlite_database, monkeypatch
+):
+    with monkeypatch.context() as patch:
+        patch.setattr("suyton.domain.accounts.state.Person.is_colleague_of", lambda *_: True)
+        receipt = await standing_body.post_act_ok("/people/so-noi-vu/absences", ABSENCE, key="earlier")
+    assert await standing_body.post_act_ok("/people/so-noi-vu/absences", ABSENCE, key="earlier") == receipt
+
+    def count_listed(days_ahead: int) -> int:
+        report = describe_upgrade(sqlite_database.engine, "bac-kan", TODAY + timedelta(days_ahead))
+        return sum(line.startswith("! so-noi-vu chose so-y-te") for line in report)
+
+    assert (count_listed(0), count_listed(3)) == (1, 0)
+
+
 async def test_a_substitute_acts_under_both_names_until_the_absent_person_returns(
     client_without_temporal, standing_body, auditor, admin
 ):
     other = await sign_in_client(client_without_temporal, "so-y-te")
     assert read_problem(await other.post_act("/movements", MOVEMENT)) == (403, "not_authorised")
-    await standing_body.post_act_ok("/people/so-noi-vu/absences", ABSENCE)
+    await admin.post_act_ok("/people/so-noi-vu/absences", ABSENCE)
 
     launched = await other.post_act_ok("/movements", MOVEMENT, 201)
     (entry,) = await auditor.read_list("/history", chain=launched["chain"])
@@ -49,10 +83,11 @@ async def test_a_substitute_acts_under_both_names_until_the_absent_person_return
 
 
 async def test_a_present_or_former_substitute_enters_their_own_absence_in_their_own_role(
-    client_without_temporal, auditor
+    client_without_temporal, auditor, admin
 ):
     absent, other = [await sign_in_client(client_without_temporal, login) for login in ("so-giao-duc", "so-y-te")]
-    await absent.post_act_ok("/people/so-giao-duc/absences", ABSENCE)
+    await appoint(admin, "ban-dan-toc", "unit_officer/so-y-te")
+    await admin.post_act_ok("/people/so-giao-duc/absences", ABSENCE)
     await other.post_act_ok("/people/so-y-te/absences", ABSENCE | {"substitute": "ban-dan-toc"})
     await absent.post_act_ok("/people/so-giao-duc/absences/end", {})
     await other.post_act_ok("/people/so-y-te/absences/end", {})
@@ -71,6 +106,7 @@ async def test_a_substitute_gains_neither_roles_that_the_absent_person_lacks_nor
     lent = {"role": "records_clerk", "scope_id": "bac-kan", "in_place_of": "van-thu"}
     assert any(lent.items() <= appointment.items() for appointment in await fetch_appointments(other))
 
+    await appoint(admin, "ban-dan-toc", "unit_officer/so-y-te")
     handed_on = ABSENCE | {"substitute": "ban-dan-toc"}
     await other.post_act_ok("/people/so-y-te/absences", handed_on)
     third = await fetch_appointments(await sign_in_client(client_without_temporal, "ban-dan-toc"))

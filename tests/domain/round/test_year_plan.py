@@ -5,12 +5,12 @@ from datetime import UTC, datetime
 
 import pytest
 
-from suyton.domain.errors import AwardUnknown, NotAuthorised, PlanNeeded
+from suyton.domain.errors import AwardNotATarget, AwardUnknown, NotAuthorised, PlanNeeded
 from suyton.domain.roles_and_permissions import Role
 from suyton.domain.round.requests import LaunchYear, OpenRound, Register, ReviewYear
 from suyton.domain.round.state import BlocRound
 from suyton.domain.round.tasks import list_open_tasks
-from suyton.domain.rules.award_rules import Citation, Limit
+from suyton.domain.rules.award_rules import Citation, Limit, SubjectKind
 from suyton.domain.rules.policies import YearPlan
 from tests.domain.cases import MERIT, OTHER_UNIT, UNIT, UNITS, apply_request, build_actor, build_round, build_rulebook
 
@@ -40,6 +40,9 @@ def test_a_unit_registers_for_itself_what_the_province_gives():
         apply_request(launch_year(), replace(aims, unit_id=OTHER_UNIT), RULES, FEBRUARY)
     with pytest.raises(AwardUnknown):
         apply_request(launch_year(), replace(aims, award_ids=("nobel_prize",)), RULES, FEBRUARY)
+    rules_for_people = replace(RULES, awards=(replace(RULES.award(MERIT), subjects=(SubjectKind.INDIVIDUAL,)),))
+    with pytest.raises(AwardNotATarget):
+        apply_request(launch_year(), aims, rules_for_people, FEBRUARY)
 
 
 def test_the_leader_reviews_a_year_begun_early_and_then_has_it_scored():

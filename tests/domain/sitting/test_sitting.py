@@ -10,6 +10,7 @@ import pytest
 
 from suyton.domain import errors
 from suyton.domain.ballot.ballot import Choice, Tally, tally_ballot
+from suyton.domain.nomination.outcomes_and_incidents import HoldCause
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.procedure import Step
@@ -39,8 +40,20 @@ from tests.domain.sitting.council_rules import COUNCIL_RULES
 from tests.domain.sitting_cases import CONVENED, EVERY_YES, SECRETARY, VOTING, list_member_ids
 
 
+def test_an_empty_attendance_postpones_no_sitting():
+    request = of_sitting.RecordPresence(SECRETARY, present=(), closes_at=NOW, postpone_to=NOW + 7 * DAY)
+    with pytest.raises(errors.NobodyPresent):
+        request.check_before_accepting(CONVENED, CONVENED.meets_at)
+
+
+def test_the_council_holds_no_item_for_a_cause_that_only_the_service_gives():
+    request = of_sitting.SetAsideItem(SECRETARY, VOTING.agenda[0].nomination_id, Aside.HELD, "Chờ", HoldCause.LEAD_LOST)
+    with pytest.raises(errors.HoldCauseReserved):
+        request.check_before_accepting(VOTING, NOW)
+
+
 def test_a_sitting_is_opened_on_its_day_and_not_before():
-    request = of_sitting.RecordPresence(SECRETARY, present=(), closes_at=NOW)
+    request = of_sitting.RecordPresence(SECRETARY, present=list_member_ids(1), closes_at=NOW)
     meets_at = CONVENED.meets_at
     with pytest.raises(errors.SittingNotYet):
         request.check_before_accepting(CONVENED, meets_at - DAY)

@@ -1,7 +1,4 @@
-"""A name typed in capitals comes back with its usual writing, wherever it is entered.
-
-The tests start from the cases of tests/seed-data.md. The acts of ``recording_visitor`` are only recorded, not executed.
-"""
+"""A name typed in capitals comes back with its usual writing, wherever it is entered."""
 
 from io import BytesIO
 
@@ -19,6 +16,7 @@ UNIT = "ban-dan-toc"
 MEDAL = f"/proposals?year=2024&unit_id={UNIT}&award_id=commemorative_medal&kind=long_service"
 PERSON = {"occupation": "worker", "summary": "Giỏi", "subject_kind": "individual"}
 FOUNDED = {"decision_number": "1/QĐ-UBND", "kind": "department"}
+RENAMED = {"decision_number": "1/QĐ-UBND", "effective_on": "2025-03-01"}
 
 
 @pytest.mark.parametrize(
@@ -34,19 +32,20 @@ FOUNDED = {"decision_number": "1/QĐ-UBND", "kind": "department"}
         (UNIT, MEDAL, "propose", "subject_name", "NGUYỄN VĂN AN", "Nguyễn Văn An"),
     ],
 )
-async def test_a_form_asks_to_confirm_a_name_in_capitals(recording_visitor, login, address, act, field, typed, better):
-    form = (await open_as(recording_visitor, login, address)).form(act)
-    known = {"found_unit": FOUNDED, "admit_person": NEW_PERSON, "propose": PERSON}.get(act, {})
-    answer = await submit_form(recording_visitor, form, {**known, field: typed})
+async def test_a_form_refuses_a_name_in_capitals(client_without_temporal, login, address, act, field, typed, better):
+    client = client_without_temporal
+    form = (await open_as(client, login, address)).form(act)
+    known = {"found_unit": FOUNDED, "rename_unit": RENAMED, "admit_person": NEW_PERSON, "propose": PERSON}.get(act, {})
+    answer = await submit_form(client, form, {**known, field: typed})
     assert answer.status_code == 422, answer.text
     assert f"ví dụ “{better}”" in answer.text  # "for example"
-    answer = await submit_form(recording_visitor, form, {**known, field: better})
+    answer = await submit_form(client, form, {**known, field: better})
     assert "viết hoa toàn bộ" not in answer.text  # "all in capitals"
 
 
-async def test_an_abbreviation_in_capitals_is_accepted(recording_visitor):
-    form = (await open_as(recording_visitor, "so-noi-vu", "/units")).form("found_unit")
-    answer = await submit_form(recording_visitor, form, FOUNDED | {"name": "VNPT CMC"})
+async def test_an_abbreviation_in_capitals_is_accepted(client_without_temporal):
+    form = (await open_as(client_without_temporal, "so-noi-vu", "/units")).form("found_unit")
+    answer = await submit_form(client_without_temporal, form, FOUNDED | {"name": "VNPT CMC"})
     assert answer.status_code == 303, answer.text
 
 

@@ -101,6 +101,7 @@ async def test_a_sheet_printed_before_the_draft_changed_is_refused_with_what_cha
 
     await paper_office.print_draft(draft)
     for entry, refusal in (
+        (without_code, (422, "print_version_missing")),
         (without_code | {"print_version": 1}, (409, "draft_changed")),
         (with_code, (409, "draft_changed")),
         (with_code | {"print_version": 2}, (422, "scan_of_other_print")),
@@ -347,7 +348,8 @@ async def test_a_substitute_cannot_draft_for_her_own_signature(paper_office):
     await do_act(paper_office.signer, f"{draft}/sending-back", WHY)
     await paper_office.wait_for_stage("awaiting_decision", *cases)
     absence = {"substitute": "pho-chu-tich", "begins_on": format_day_ahead(), "ends_on": format_day_ahead(), **WHY}
-    await paper_office.standing.post_act_ok("/people/so-noi-vu/absences", absence)
+    admin = await sign_in_client(paper_office.client, "quan-tri")
+    await admin.post_act_ok("/people/so-noi-vu/absences", absence)
     body = {"title": "Tặng", "award_id": MERIT, "nomination_ids": cases}
     refused = await paper_office.signer.post_act("/decisions", body | {"signer_id": "pho-chu-tich"})
     await paper_office.standing.post_act_ok("/people/so-noi-vu/absences/end", {})

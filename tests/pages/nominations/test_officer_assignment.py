@@ -93,9 +93,8 @@ async def test_a_dossier_passes_to_a_substitute_and_back_to_the_office(client, r
     await standing_body.post_act_ok(f"{CASE}/officer", {})
     today = registrar.now.astimezone(HANOI).date()
     days = {"begins_on": today.isoformat(), "ends_on": (today + timedelta(days=2)).isoformat()}
-    await standing_body.post_act_ok(
-        "/people/so-noi-vu/absences", {"substitute": "so-y-te", "reason": "Nghỉ phép"} | days
-    )
+    admin = await sign_in_client(client, "quan-tri")
+    await admin.post_act_ok("/people/so-noi-vu/absences", {"substitute": "so-y-te", "reason": "Nghỉ phép"} | days)
     substitute = await sign_in_client(client, "so-y-te")
     assert await list_ids(substitute, "mine") == [CASE_ID]
 

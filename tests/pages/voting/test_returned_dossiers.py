@@ -5,6 +5,7 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 
+from suyton.domain.errors import SkippedDossierUnexplained
 from suyton.domain.nomination.notices import NominationNotices
 from suyton.domain.nomination.requests import ReturnForSupplement
 from suyton.domain.roles_and_permissions import Role
@@ -17,7 +18,7 @@ from tests.environments.province import load_rule_packs
 from tests.factories.blanks import MERIT
 from tests.factories.databases import set_up_province
 from tests.factories.registrar import MINUTES, Registrar
-from tests.pages.page_reading import open_review, read_page, submit_form
+from tests.pages.page_reading import open_review, submit_form
 from tests.pages.signing_in import open_as, sign_in
 from tests.support.in_process import build_app
 
@@ -95,16 +96,15 @@ def test_a_dossier_is_open_until_its_deadline(registrar, round_, cases):
 
 
 async def test_the_leader_sees_the_open_dossier_and_must_give_a_reason_to_vote_early(
-    round_, cases, recording_visitor, recorded
+    registrar, round_, cases, recording_visitor, recorded
 ):
     page = await open_as(recording_visitor, LEADER, f"/rounds/{round_.id}")
     assert f"{cases[1].unit_name} được bổ sung hồ sơ" in page.words  # "may supplement its dossier"
-    refused = await submit_form(recording_visitor, page.form("open_ballot"), {})
-    assert (refused.status_code, recorded.last) == (422, ())
+    await submit_form(recording_visitor, page.form("open_ballot"), {})
+    with pytest.raises(SkippedDossierUnexplained):
+        registrar.record_request(round_, replace(recorded.last[1], nominations=cases))
 
-    await submit_form(
-        recording_visitor, read_page(refused.text).form("open_ballot"), {"reason": "Hội nghị đã định ngày"}
-    )
+    await submit_form(recording_visitor, page.form("open_ballot"), {"reason": "Hội nghị đã định ngày"})
     assert recorded.last[1].reason == "Hội nghị đã định ngày"
 
 
@@ -115,10 +115,10 @@ async def test_without_an_open_dossier_the_form_needs_no_reason(registrar, round
     assert recorded.last[1].closes_at > datetime.now(UTC)
 
 
-@pytest.mark.parametrize("reason", ["Hội nghị đã định ngày", ""])
 async def test_voting_despite_an_open_dossier_is_an_exception_and_the_unit_is_notified(
-    registrar, round_, cases, visitor, reason
+    registrar, round_, cases, visitor
 ):
+    reason = "Hội nghị đã định ngày"
     opening = OpenBallot(registrar.actor(LEADER), registrar.now + timedelta(days=1), nominations=cases, reason=reason)
     opened = registrar.record_request(round_, opening)
 
@@ -131,7 +131,12 @@ async def test_voting_despite_an_open_dossier_is_an_exception_and_the_unit_is_no
         if notice.code == "ballot_missed"
     )
     assert missed_notice.scope_id == "so-van-hoa"
-    assert tell(missed_notice).endswith(f"Reason: {reason}" if reason else "when the bloc reports.")
+    assert tell(missed_notice).endswith(f"Reason: {reason}")
+
+    # A dossier whose time is over needs no reason.
+    notices = RoundNotices(round_, registrar.now).list_for_act(replace(opening, reason=""), opened)
+    (unexplained_notice,) = (notice for notice in notices if notice.code == "ballot_missed")
+    assert tell(unexplained_notice).endswith("when the bloc reports.")
 
 
 async def test_the_unit_sees_no_supplement_deadline_after_the_vote(registrar, round_, cases, visitor):
@@ -152,7 +157,9 @@ async def test_a_vote_on_paper_has_the_same_warning_reason_and_notice(
     page = await open_as(recording_visitor, LEADER, f"/rounds/{round_.id}/paper-count")
     assert "sẽ dừng mà không được bỏ phiếu" in page.words  # "ends without a vote"
     count = {"not_voted_on": [], "held_at": "2023-12-15T09:00", "ballot_papers": "10", f"yes:{cases[0].id}": "10"}
-    assert (await submit_form(recording_visitor, page.form("enter_paper_count"), count)).status_code == 422
+    await submit_form(recording_visitor, page.form("enter_paper_count"), count)
+    with pytest.raises(SkippedDossierUnexplained):
+        registrar.record_request(round_, replace(recorded.last[1], nominations=cases, minutes=MINUTES))
     await submit_form(recording_visitor, page.form("enter_paper_count"), count | {"reason": "Đã họp"})
 
     entry = replace(recorded.last[1], nominations=cases, minutes=MINUTES)

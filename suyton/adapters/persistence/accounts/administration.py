@@ -47,7 +47,7 @@ from suyton.domain.accounts.state import (
     list_assignable_offices,
 )
 from suyton.domain.audit import Receipt
-from suyton.domain.errors import LoginTaken, OfficeUnknown, SubstituteAway, SubstituteUnfit, Unknown
+from suyton.domain.errors import LoginTaken, OfficeUnknown, SubstituteUnfit, Unknown
 from suyton.domain.roles_and_permissions import SINGLE_HOLDER_ROLES, Appointment, extract_bloc_id
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.text.sort_keys import vietnamese_sort_key
@@ -241,11 +241,10 @@ def _require_eligible_substitute(
     session: Session, absent_person: Person, request: EnterAbsence, at: datetime
 ) -> Person:
     row = session.get(AccountRow, request.substitute)
-    substitute = _load_person(session, row) if row else None
-    if substitute is None or not substitute.may_stand_in_for(absent_person, at):
+    if row is None:
         raise SubstituteUnfit()
-    if substitute.is_absent_during(*request.compute_period(at)):
-        raise SubstituteAway(name=substitute.name)
+    substitute = _load_person(session, row)
+    request.check_substitute(absent_person, substitute, at)
     return substitute
 
 

@@ -1,25 +1,31 @@
 """Reads what an upgrade can affect. The queries use only columns that every release has, as they run before migrating."""
 
-from collections import Counter
+from collections import Counter, defaultdict
 from dataclasses import dataclass
+from datetime import datetime
 
 from sqlalchemy import Engine, exists, inspect, select
 from sqlalchemy.orm import Session
 
+from suyton.adapters.persistence.mapping import from_row
 from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.persistence.tables.cases import NominationRow, RoundRow
-from suyton.adapters.persistence.tables.organisation import AccountRow, OwnPapersRow, ProvinceRow
+from suyton.adapters.persistence.tables.organisation import AccountRow, AppointmentRow, OwnPapersRow, ProvinceRow
 from suyton.adapters.persistence.tables.records import FactRow
 from suyton.adapters.persistence.tables.rules import OwnRulesRow, RulebookRow
+from suyton.domain.accounts.procedure import ABSENCE_TAG
+from suyton.domain.accounts.state import account_chain_id, are_colleagues
 from suyton.domain.documents import DocumentKind, DocumentReference
 from suyton.domain.nomination.procedure import CLOSED_STAGES
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.record.fact_acts import FactStanding
 from suyton.domain.record.record import FactKind
+from suyton.domain.roles_and_permissions import Appointment
 from suyton.domain.round.state import BlocRound
 from suyton.domain.rules.province_rules import OwnRules
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.units.province_procedure import FOUNDED
+from suyton.domain.working_days import to_local_date
 
 
 @dataclass(frozen=True)
@@ -62,6 +68,38 @@ def read_stored_rule_use(engine: Engine) -> StoredRuleUse:
             own_rules=dict(session.execute(province_rules_query).all()) if has_province_rules_table else {},
             attestations=Counter(session.scalars(attestations_query)),
         )
+
+
+def list_absences_needing_administrator(engine: Engine, at: datetime) -> list[tuple[str, str, datetime]]:
+    """List (absent account, substitute, end) of unfinished absences in which the person chose no colleague.
+
+    The API accepted those before 2.0.0.
+    """
+    with Session(engine.execution_options(suyton_writes=False)) as session:
+        appointments_by_account_id = defaultdict(list)
+        is_unexpired = AppointmentRow.valid_to.is_(None) | (AppointmentRow.valid_to > at)
+        for row in session.scalars(select(AppointmentRow).where(is_unexpired)):
+            appointments_by_account_id[row.account_id].append(from_row(row, Appointment))
+        entries_query = select(EntryRow.chain, EntryRow.account_id, EntryRow.facts).where(EntryRow.tag == ABSENCE_TAG)
+        entries = session.execute(entries_query.order_by(EntryRow.id)).all()
+
+    def is_own_choice(duty: Appointment, substitute_id: str) -> bool:
+        first_day = to_local_date(duty.valid_from).isoformat()
+        chooser_ids = [
+            chooser_id
+            for chain, chooser_id, facts in entries
+            if (chain, facts["substitute"]) == (account_chain_id(duty.in_place_of), substitute_id)
+            and facts["begins_on"] <= first_day <= facts["ends_on"]
+        ]
+        return chooser_ids[-1:] == [duty.in_place_of]
+
+    absences = set()
+    for substitute_id, appointments in appointments_by_account_id.items():
+        for duty in appointments:
+            is_colleague = are_colleagues(appointments_by_account_id.get(duty.in_place_of, ()), appointments)
+            if duty.in_place_of and duty.valid_to and not is_colleague and is_own_choice(duty, substitute_id):
+                absences.add((duty.in_place_of, substitute_id, duty.valid_to))
+    return sorted(absences)
 
 
 def list_uploaded_templates(engine: Engine) -> list[tuple[str, DocumentKind, DocumentReference]]:

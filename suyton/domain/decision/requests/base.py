@@ -15,6 +15,7 @@ FINAL_CHECK_REFUSALS = (
     errors.AwardRepeated,
     errors.PrizeAlreadyPaid,
     errors.NotLeading,
+    errors.StateOrderUnnamed,
     errors.AllowanceUsedUp,
     errors.AllowanceReasonNeeded,
     errors.MovementNotEntered,

@@ -116,7 +116,7 @@ class IssueOnPaper(OnPaper):
     """The records clerk issues a decision that was signed by hand. The issued file is its scan.
 
     The act is refused if the draft has changed since it was printed. The draft is compared with the print named by
-    `print_version`, or else the print that the scan shows, or else the last print.
+    `print_version`, or else the print that the scan shows. Of several prints, one of the two must say which was signed.
     """
 
     golden_number: int | None = None
@@ -138,12 +138,17 @@ class IssueOnPaper(OnPaper):
         errors.AlreadyCancelled,
         errors.DraftChanged,
         errors.PrintUnknown,
+        errors.PrintVersionMissing,
+        errors.StateOrderUnnamed,
         errors.AuthorityEndedBeforePrint,
         errors.DrafterCannotIssue,
     ]
 
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         check_cleared(case)
+        for recipient in case.current_recipients:
+            if recipient.particulars.lacks_state_order(case.award_id):
+                raise errors.StateOrderUnnamed(name=recipient.honoured_name, nomination=recipient.nomination_id)
         if self.drawn is not None:
             if case.revision != self.drawn.draft.revision:
                 raise errors.DocumentNotPrepared(title=case.title)

@@ -9,6 +9,7 @@ from suyton.domain.decision.requests.base import OnDecision
 from suyton.domain.decision.signers import check_role_may_sign, check_signer_or_chairman
 from suyton.domain.decision.state import Decision
 from suyton.domain.endpoint_declaration import EXAMPLE_ID, Endpoint
+from suyton.domain.name_matching import has_visible_text
 from suyton.domain.nomination.time_limits import signing_deadline
 from suyton.domain.procedure import Act, Change
 from suyton.domain.request import LookedUp, Reason, Remark, Text
@@ -56,7 +57,13 @@ class WordMerit(OnDecision):
     """The nominations to change; empty for all."""
     endpoint = Endpoint("/merits", "Change the citation")
     example = {"merit": "Đã hoàn thành xuất sắc nhiệm vụ năm 2023", "nomination_ids": [EXAMPLE_ID]}
-    refusals = [errors.MeritTooLong, errors.NotARecipient, errors.NotAGrant, errors.CitationUnchanged]
+    refusals = [
+        errors.MeritMissing,
+        errors.MeritTooLong,
+        errors.NotARecipient,
+        errors.NotAGrant,
+        errors.CitationUnchanged,
+    ]
 
     @property
     def citation(self) -> str:
@@ -64,9 +71,11 @@ class WordMerit(OnDecision):
         return normalize_merit(self.merit)
 
     def check_citation(self, case: Decision) -> None:
-        """Raise NotAGrant, MeritTooLong or NotARecipient if the draft cannot take this change."""
+        """Raise NotAGrant, MeritMissing, MeritTooLong or NotARecipient if the draft cannot take this change."""
         if not case.kind.is_grant_or_forward:
             raise errors.NotAGrant()
+        if not has_visible_text(self.citation):
+            raise errors.MeritMissing()
         check_merit_length(self.citation)
         recipient_ids = {recipient.nomination_id for recipient in case.current_recipients}
         for nomination_id in {*self.nomination_ids} - recipient_ids:

@@ -73,6 +73,8 @@ class Propose(OnNomination):
         errors.SubjectNotAllowed,
         errors.SubjectNameless,
         errors.ParticularUnfit,
+        errors.NameInCapitals,
+        errors.StateOrderMissing,
         errors.StateOrderUnknown,
         errors.AchievementNameless,
         errors.AchievementUnknown,

@@ -6,6 +6,7 @@ from typing import Annotated, Literal
 from suyton.domain import errors
 from suyton.domain.audit import HASHED_IF_SET, OLD_NAME_FACT, RESTORED_NAME_FACT
 from suyton.domain.endpoint_declaration import Endpoint
+from suyton.domain.name_matching import check_not_in_capitals
 from suyton.domain.nomination.nominee_details import Honorific, Particulars
 from suyton.domain.nomination.outcomes_and_incidents import SpellingCorrection
 from suyton.domain.nomination.requests.base import OnNomination
@@ -13,6 +14,7 @@ from suyton.domain.nomination.state import Nomination
 from suyton.domain.procedure import Act, Change
 from suyton.domain.record.name_check import differ_by_typo
 from suyton.domain.request import LookedUp, Reason
+from suyton.domain.rules.award_rules import NON_UNIT_SUBJECT_KINDS
 from suyton.domain.rules.rulebook import Rulebook
 
 
@@ -33,6 +35,8 @@ class CorrectSpelling(OnNomination):
     """The printed workplace or address. The nominee's record keeps its own."""
     printed_details: str = field(default="", kw_only=True, metadata=HASHED_IF_SET)
     """The exact words after the name, or `-` for none. They replace those from the post and the address."""
+    state_order: str = field(default="", kw_only=True, metadata=HASHED_IF_SET)
+    """The order or medal with its class, for a nomination that was proposed without one."""
     erase: tuple[Literal["honorific", "post", "address", "printed_details"], ...] = ()
     """The fields to empty, unless they are given a new value."""
     name_on_record: Annotated[str | None, LookedUp] = field(default=None, kw_only=True)
@@ -43,6 +47,9 @@ class CorrectSpelling(OnNomination):
         errors.NomineeIsUnit,
         errors.SpellingUnchanged,
         errors.NotARespelling,
+        errors.NameInCapitals,
+        errors.StateOrderSettled,
+        errors.StateOrderUnknown,
         errors.NameOfColleague,
         errors.NameInDraft,
         errors.NameOnIssuedDecision,
@@ -52,11 +59,12 @@ class CorrectSpelling(OnNomination):
 
     def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         """Apply the correction. Without any change, sending the case's own name restores it on the record."""
-        if not self.is_called_for(case):
-            raise errors.NomineeIsUnit()
-
-        after = replace(case, subject_name=self._respell_name(case), particulars=self._rewrite_particulars(case))
+        after = self._name_state_order(self._reword(case))
         old_line = case.name_on_paper
+        new_line = after.name_on_paper
+        if after.particulars.state_order != case.particulars.state_order:
+            old_line = ", ".join(filter(None, (old_line, case.particulars.state_order)))
+            new_line = f"{new_line}, {after.particulars.state_order}"
         if after == case:
             if not (self.name.strip() and self.name_on_record):
                 raise errors.SpellingUnchanged()
@@ -70,7 +78,7 @@ class CorrectSpelling(OnNomination):
             corrected_by=act.actor.name,
             reason=self.reason,
             old_line=old_line,
-            new_line=after.name_on_paper,
+            new_line=new_line,
             old_name=case.subject_name,
             old_particulars=case.particulars,
             printed_address=after.particulars.address,
@@ -83,10 +91,29 @@ class CorrectSpelling(OnNomination):
             details[RESTORED_NAME_FACT] = case.subject_name
         return Change(replace(after, spelling_corrections=(*case.spelling_corrections, correction)), details)
 
+    def _reword(self, case: Nomination) -> Nomination:
+        if self.may_reword(case):
+            return replace(case, subject_name=self._respell_name(case), particulars=self._rewrite_particulars(case))
+        has_words = any((self.name, self.honorific, self.post, self.address, self.printed_details, self.erase))
+        if has_words or not self.state_order:
+            raise errors.NomineeIsUnit()
+        return case
+
+    def _name_state_order(self, case: Nomination) -> Nomination:
+        if self.state_order in {"", case.particulars.state_order}:
+            return case
+        if case.first_particulars.state_order:
+            raise errors.StateOrderSettled(order=case.first_particulars.state_order)
+        return replace(case, particulars=replace(case.particulars, state_order=self.state_order))
+
     def _respell_name(self, case: Nomination) -> str:
         name = " ".join(self.name.split()) or case.subject_name
+        if name == case.subject_name:
+            return name
+
+        check_not_in_capitals(name, "name", is_person=case.subject_kind in NON_UNIT_SUBJECT_KINDS)
         # Compared with the first spelling, or small steps would add up to any name.
-        if name != case.subject_name and not differ_by_typo(name, case.first_spelling):
+        if not differ_by_typo(name, case.first_spelling):
             raise errors.NotARespelling(name=name, proposed_name=case.first_spelling)
         return name
 
@@ -104,4 +131,12 @@ class CorrectSpelling(OnNomination):
 
     @classmethod
     def is_called_for(cls, case: Nomination) -> bool:
+        return cls.may_reword(case) or cls.may_name_state_order(case)
+
+    @staticmethod
+    def may_reword(case: Nomination) -> bool:
         return bool(case.subject_name) and not case.is_other_unit_itself
+
+    @staticmethod
+    def may_name_state_order(case: Nomination) -> bool:
+        return case.first_particulars.lacks_state_order(case.award_id)

@@ -8,7 +8,13 @@ from suyton.domain import errors
 from suyton.domain.endpoint_declaration import Endpoint
 from suyton.domain.nomination import appraisal
 from suyton.domain.nomination.appraisal import Judgement
-from suyton.domain.nomination.outcomes_and_incidents import AgencyAnswer, HoldCause, RefusalGround
+from suyton.domain.nomination.outcomes_and_incidents import (
+    DIRECT_HOLD_CAUSES,
+    AgencyAnswer,
+    HoldCause,
+    RefusalGround,
+    check_hold_cause,
+)
 from suyton.domain.nomination.procedure import LISTED_STAGES
 from suyton.domain.nomination.requests.base import UNIT, OnNomination
 from suyton.domain.nomination.state import Nomination, build_role_scopes, without_personal_data
@@ -30,6 +36,10 @@ class OpenHold(OnNomination):
     notice = (UNIT, "nomination_held")
     endpoint = Endpoint("/holds", "Put on hold", stage="in_appraisal")
     example = {"cause": "inspection", "reason": "Đang thanh tra theo Quyết định số 12."}
+    refusals = [errors.HoldCauseReserved]
+
+    def check_before_accepting(self, case: Nomination, at: datetime) -> None:
+        check_hold_cause(self.cause, DIRECT_HOLD_CAUSES)
 
     def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         after = case.held(self.cause, act, self.note)

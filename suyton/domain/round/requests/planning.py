@@ -7,7 +7,7 @@ from suyton.domain import errors
 from suyton.domain.endpoint_declaration import Endpoint, example_file
 from suyton.domain.procedure import Act, Change, Scopes
 from suyton.domain.request import Files, Reason, Text
-from suyton.domain.round.plan_and_targets import Registration, build_year_plan
+from suyton.domain.round.plan_and_targets import Registration, build_year_plan, list_yearly_unit_merit_awards
 from suyton.domain.round.requests.base import OnRound
 from suyton.domain.round.state import BlocRound, build_role_scopes, with_unit_scores
 from suyton.domain.rules.rulebook import Rulebook
@@ -40,7 +40,13 @@ class Register(OnRound):
     endpoint = Endpoint("/registrations", "Register a unit's goals")
     example = {"unit_id": "ban-dan-toc", "award_ids": ["provincial_emulation_flag"],
                "targets": "100% thủ tục hành chính đúng hạn.", "reason": ""}  # fmt: skip
-    refusals = [errors.NotAMember, errors.AwardUnknown, errors.AwardForOthers, errors.ReasonMissing]
+    refusals = [
+        errors.NotAMember,
+        errors.AwardUnknown,
+        errors.AwardNotATarget,
+        errors.AwardForOthers,
+        errors.ReasonMissing,
+    ]
 
     def get_role_scopes(self, case: BlocRound) -> Scopes:
         return build_role_scopes(case, self.unit_id)
@@ -50,6 +56,9 @@ class Register(OnRound):
         if registrations_due_at and act.at > registrations_due_at and not self.reason.strip():
             raise errors.ReasonMissing(act=self.act.value)
         award_ids = tuple(rulebook.award(award_id).id for award_id in dict.fromkeys(self.award_ids))
+        for award_id in award_ids:
+            if award_id not in list_yearly_unit_merit_awards(rulebook):
+                raise errors.AwardNotATarget(award=award_id)
         registration = Registration(award_ids, self.targets, act.at)
         after = with_unit_scores(case, replace(case.line(self.unit_id), registration=registration))
         return Change(after, {"unit": self.unit_id, "aims": ", ".join(award_ids)})

@@ -8,7 +8,12 @@ from typing import Annotated, Any
 from suyton.domain import errors
 from suyton.domain.audit import STAND_IN_ACCOUNT_FACT
 from suyton.domain.endpoint_declaration import Endpoint, example_file
-from suyton.domain.nomination.outcomes_and_incidents import LISTED_BY_MISTAKE, HoldCause
+from suyton.domain.nomination.outcomes_and_incidents import (
+    CHOSEN_HOLD_CAUSES,
+    LISTED_BY_MISTAKE,
+    HoldCause,
+    check_hold_cause,
+)
 from suyton.domain.procedure import Act, Change, Permit, Step, undo_last_act
 from suyton.domain.request import File, LookedUp, Reason, Remark, Text
 from suyton.domain.roles_and_permissions import Role
@@ -165,16 +170,17 @@ class SetAsideItem(OnSitting):
     """Whether the ballot boxes are closed and being counted."""
     endpoint = Endpoint("/items/{nomination_id}/set-aside", "Set aside an item")
     example = {"way": "put_off", "reason": "Chờ bổ sung báo cáo.", "cause": None}
-    refusals = [errors.ItemUnknown, errors.ItemCounted, errors.OnlyUnitWithdraws]
+    refusals = [errors.ItemUnknown, errors.ItemCounted, errors.OnlyUnitWithdraws, errors.HoldCauseReserved]
 
     @classmethod
     def list_path_values(cls, case: Sitting) -> Mapping[str, str]:
         return {item.nomination_id: item.unit_name for item in agenda_items.list_items_without_closed_vote(case)}
 
     def check_before_accepting(self, case: Sitting, at: datetime) -> None:
-        """Raise OnlyUnitWithdraws if the office tries to mark an item as withdrawn."""
         if self.way is Aside.WITHDRAWN:
             raise errors.OnlyUnitWithdraws()
+        if self.cause:
+            check_hold_cause(self.cause, CHOSEN_HOLD_CAUSES)
 
     def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
         item = agenda_items.get_agenda_item(case, self.nomination_id)

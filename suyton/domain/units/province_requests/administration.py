@@ -10,7 +10,7 @@ from typing import Annotated
 from suyton.domain import errors
 from suyton.domain.case_references import parse_chain
 from suyton.domain.endpoint_declaration import Endpoint
-from suyton.domain.name_matching import slugify_name
+from suyton.domain.name_matching import check_not_in_capitals, slugify_name
 from suyton.domain.procedure import Act, Change, drop_empty_values
 from suyton.domain.request import LookedUp
 from suyton.domain.roles_and_permissions import PASSKEY_ROLES, Actor, Appointment, Role
@@ -36,6 +36,7 @@ class FoundProvince(OnProvinceSettings):
     example = {"name": "Tỉnh Bắc Kạn", "standing_body_name": "Sở Nội vụ",
                "council_name": "Hội đồng Thi đua - Khen thưởng tỉnh Bắc Kạn",
                "keeper_name": "Đinh Quang Minh"}  # fmt: skip
+    refusals = [errors.NameInCapitals]
 
     def build_initial_state(self, at: datetime) -> ProvinceSettings:
         province_id = slugify_name(self.name)
@@ -56,6 +57,10 @@ class FoundProvince(OnProvinceSettings):
         return replace(self.actor, name=self.keeper_name, appointments=(appointment,))
 
     def apply_change(self, case: ProvinceSettings, act: Act, rulebook: Rulebook) -> Change[ProvinceSettings]:
+        check_not_in_capitals(self.name, "name")
+        check_not_in_capitals(self.standing_body_name, "standing_body_name")
+        check_not_in_capitals(self.council_name, "council_name")
+        check_not_in_capitals(self.keeper_name, "keeper_name", is_person=True)
         return Change(case, {"new_name": self.name})
 
 
