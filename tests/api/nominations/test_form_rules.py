@@ -146,7 +146,7 @@ async def test_an_open_state_order_without_its_name_is_signed_only_once_it_is_na
     unknown = await office.post_act(f"{path}/spelling", WHY | {"state_order": "Huân chương Sao"})
     assert read_problem(unknown) == (422, "state_order_unknown")
     await office.post_act_ok(f"{path}/spelling", WHY | {"state_order": ORDER.replace("Ba", "Nhì")})
-    form = (await open_as(client, STANDING_BODY, f"{path}/acts/correct_spelling")).form("correct_spelling")
+    form = (await open_as(client, STANDING_BODY, path)).form("correct_spelling")
     assert (await submit_form(client, form, WHY | {"state_order": ORDER})).status_code == 303
 
     case = await advance_nomination(client, case["id"], "in_signing", draft=signer)

@@ -10,6 +10,7 @@ from datetime import timedelta
 
 import pytest
 
+from suyton.domain.errors import NobodyPresent
 from suyton.domain.nomination.outcomes_and_incidents import HoldCause, HoldConclusion
 from suyton.domain.nomination.requests import CloseHold, OpenHold
 from suyton.domain.request import get_request_name
@@ -55,12 +56,12 @@ async def test_attendance_starts_unticked_and_needs_only_the_ticks(recording_vis
     assert request.closes_at < request.postpone_to
 
 
-@pytest.mark.usefixtures("recorded")
-async def test_a_sitting_is_not_postponed_because_nobody_was_ticked(recording_visitor):
+async def test_a_sitting_is_not_postponed_because_nobody_was_ticked(recording_visitor, recorded, populated):
     form = (await open_as(recording_visitor, "thu-ky", "/sittings/s-3")).form("record_presence")
-    answer = await recording_visitor.post(form.action, data=form.untouched | {"present": []})
-    # In English: "Nobody is ticked as present"
-    assert (answer.status_code, "Chưa đánh dấu ai có mặt" in answer.text) == (422, True)
+    await recording_visitor.post(form.action, data=form.untouched | {"present": []})
+    sitting = populated.database.case_queries.get_sitting("s-3")
+    with pytest.raises(NobodyPresent):
+        recorded.last[1].check_before_accepting(sitting, sitting.meets_at)
 
 
 async def test_lists_name_a_sitting_by_its_time_and_agenda(visitor, populated):
