@@ -29,6 +29,7 @@ REFUSALS_BY_REASON = {
         "missing act_parsing",
         "missing act_submission agency_id",
         "missing blocs name",
+        "missing exemplars",
         "missing signing_certificates holder",
         "missing form_parsing",
         "missing subject_records earlier_id",

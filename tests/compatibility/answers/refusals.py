@@ -74,9 +74,8 @@ def refused_proposals(program):
         subject_name="Khoa Nội",
     )
     expect("award_for_others", award_id="exemplary_commune", kind="merit")
-    expect(
-        "award_repeated", award_id="letter_of_praise", subject_kind="individual", subject_name="Tô Văn Khiếm", **deed
-    )
+    awardee = {"subject_kind": "individual", "subject_name": "Tô Văn Khiếm", "address": "Trạm Y tế Vân Tùng"}
+    expect("award_repeated", award_id="letter_of_praise", **awardee, **deed)
     expect("route_unknown", award_id=FLAG, **deed)
     expect("achievement_unknown", achievement_id="khong-co")
     namesake = {"subject_kind": "individual", "subject_name": "Hà Văn An", "ask_about_namesakes": True}

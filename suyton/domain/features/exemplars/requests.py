@@ -19,7 +19,7 @@ from suyton.domain.features.exemplars.model import (
     Uptake,
     UptakeStanding,
 )
-from suyton.domain.name_matching import canonicalize_name, has_visible_text, is_same_name
+from suyton.domain.name_matching import canonicalize_name, is_same_name
 from suyton.domain.nomination.time_limits import compute_reminder_time
 from suyton.domain.procedure import Act, Change, Scopes
 from suyton.domain.request import Figure, File, Files, Reason, Remark, Request, Text
@@ -79,9 +79,7 @@ class WriteExemplar(OnExemplar):
     refusals = [errors.MethodIncomplete, errors.ConsentPaperShown]
 
     def apply_change(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
-        names = [gain.what for gain in self.gains] + [step.what for step in self.steps]
-        is_complete = self.gains and self.steps and all(map(has_visible_text, names))
-        if not is_complete or sum(step.days for step in self.steps) > MAX_METHOD_DAYS:
+        if not (self.gains and self.steps) or sum(step.days for step in self.steps) > MAX_METHOD_DAYS:
             raise errors.MethodIncomplete(days=MAX_METHOD_DAYS)
 
         changed_exemplar = replace(

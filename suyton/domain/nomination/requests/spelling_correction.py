@@ -95,7 +95,7 @@ class CorrectSpelling(OnNomination):
         if self.may_reword(case):
             return replace(case, subject_name=self._respell_name(case), particulars=self._rewrite_particulars(case))
         has_words = any((self.name, self.honorific, self.post, self.address, self.printed_details, self.erase))
-        if has_words or not self.state_order:
+        if has_words or not self.may_name_state_order(case):
             raise errors.NomineeIsUnit()
         return case
 
