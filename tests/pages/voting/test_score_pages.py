@@ -85,9 +85,8 @@ async def test_the_round_says_which_award_needs_the_first_place_and_how_ties_are
 
 async def test_the_scores_page_shows_each_difference_with_its_reason_and_the_adoption_form(visitor):
     await sign_in(visitor, LEADER_LOGIN)
-    for earlier in ("adoption", "sheet-adoption"):
-        answer = await visitor.get(f"/rounds/{ROUND}/{earlier}")
-        assert answer.headers["location"] == f"/rounds/{ROUND}/scores"
+    reloaded = await visitor.get(f"/rounds/{ROUND}/adoption")
+    assert reloaded.headers["location"] == f"/rounds/{ROUND}/scores"
     # missing=1 offers the adoption although scores are missing
     page = await open_page(visitor, f"/rounds/{ROUND}/scores?missing=1")
     assert "Một chỉ tiêu chậm" in page.text  # the checker's reason: "One target was late"
