@@ -36,7 +36,7 @@ async def register_away_at_the_appraisal(office: Office) -> None:
     """The database outage outlasts the quick retries; the act is answered once it is back."""
     nomination = await office.create_nomination_at("in_appraisal")
     times = ATTEMPTS_BEFORE_PATIENCE + 1
-    with fail_calls(office.database.cases, "record_nomination", times) as calls:
+    with fail_calls(office.database.cases, "record_pass", times) as calls:
         await office.pass_appraisal(nomination)
     assert calls[0] == times + 1
     assert office.get_stage(nomination) == "awaiting_council"
