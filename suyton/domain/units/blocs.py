@@ -66,9 +66,9 @@ def create_bloc(bloc: Bloc, blocs: Iterable[Bloc], standing_body_id: str, act: A
     """Create a bloc, whose members are set with its first year. Raise NotAuthorised, NameInCapitals or NameTaken."""
     role_scopes = build_role_scopes(standing_body_id, bloc.province_id)
     permission = PROCEDURE.permit(BlocAct.FOUND, BlocYearStage.NEW, act.actor, role_scopes, act.at)
-    check_not_in_capitals(bloc.name, "name")
     if any(bloc.id == other_bloc.id or is_same_name(bloc.name, other_bloc.name) for other_bloc in blocs):
         raise NameTaken(name=bloc.name)
+    check_not_in_capitals(bloc.name, "name")
 
     details = {"new_name": bloc.name}
     entry = build_audit_entry(

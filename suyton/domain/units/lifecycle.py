@@ -102,10 +102,10 @@ def create_unit(
     role_scopes = build_role_scopes(standing_body_id, new_unit.province_id)
     permission = PROCEDURE.permit(UnitAct.FOUND, UnitStage.NEW, act.actor, role_scopes, act.at)
     _check_not_blank(new_unit.name, decision_number)
-    check_not_in_capitals(new_unit.name, "name")
     if new_unit.id in units.by_id:
         raise errors.NameTaken(name=new_unit.name)
     _check_unit_name_available(units.by_id.values(), new_unit.name, new_unit.short_name, to_local_date(act.at))
+    check_not_in_capitals(new_unit.name, "name")
 
     details = {"new_name": new_unit.name, "decision_number": decision_number}
     if new_unit.kind:
@@ -180,10 +180,10 @@ def correct_unit_spelling(
     """
     unit, permission = _require_change_permission(units, unit_id, UnitAct.RESPELL, role_scopes, act)
     _check_not_blank(name)
-    check_not_in_capitals(name, "name")
     day = to_local_date(act.at)
     other_units = [other_unit for other_unit in units.by_id.values() if other_unit.unit_id != unit_id]
     _check_unit_name_available(other_units, name, short_name, day)
+    check_not_in_capitals(name, "name")
 
     details = {"former_name": unit.name_on(day), "new_name": name}
     if current_name := unit.find_renaming_on(day):
