@@ -77,7 +77,9 @@ def _list_attendance_moves(world, case):
     member_id = ABSENTEE.account_id
     yield by_user(case, requests.RecordPresence(STANDING_OFFICER, EVERYBODY, closes_at), "of all")
     yield by_user(case, requests.RecordPresence(STANDING_OFFICER, ALL_BUT_ONE, closes_at), "of two")
-    yield by_user(case, requests.RecordPresence(STANDING_OFFICER, (), closes_at, world.now + cases.DAY), "of nobody")
+    yield by_user(
+        case, requests.RecordPresence(STANDING_OFFICER, EVERYBODY[:1], closes_at, world.now + cases.DAY), "of one"
+    )
     yield by_user(
         case,
         requests.RecordStandIn(

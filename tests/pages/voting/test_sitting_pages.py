@@ -26,13 +26,11 @@ WAITING = "2023.vhxh.so-lao-dong.provincial_certificate_of_merit"
 
 
 TICKED = {"present": [f"uy-vien-{number:02}" for number in range(1, 14)]}
-FORM_OF_RELEASE = {"present": [], "seat": [*TICKED["present"], "uy-vien-14"], "absent": ["uy-vien-14"]}
 
 
-@pytest.mark.parametrize("ticks", [TICKED, FORM_OF_RELEASE])
-async def test_the_ticked_members_are_recorded_as_present(recording_visitor, recorded, populated, ticks):
+async def test_the_ticked_members_are_recorded_as_present(recording_visitor, recorded, populated):
     form = (await open_as(recording_visitor, "thu-ky", "/sittings/s-3")).form("record_presence")
-    typed = ticks | {"closes_at": SOON, "postpone_to": SOON}
+    typed = TICKED | {"closes_at": SOON, "postpone_to": SOON}
     typed |= {"guests": "Bà Khách, Báo tỉnh", "place": "Phòng họp số 1", "tellers": "Lê Văn Xem"}
     answer = await recording_visitor.post(form.action, data=form.fields | typed)
     assert answer.status_code == 303, answer.text
