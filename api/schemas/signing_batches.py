@@ -1,6 +1,6 @@
 """Request and response models for signing batches."""
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from datetime import datetime
 from typing import Annotated
@@ -8,7 +8,7 @@ from typing import Annotated
 from pydantic import Field, SecretStr, ValidationInfo, field_validator
 
 from api.schemas.fields import Id, RequestBody, build_example_config, build_from_attributes
-from suyton.domain.decision.signing_batches import BatchAct, ItemStanding, SigningBatch, SigningBatchStatus
+from suyton.domain.decision.signing_batches import BatchAct, BatchItem, ItemStanding, SigningBatch, SigningBatchStatus
 
 
 class BatchWanted(RequestBody):
@@ -49,6 +49,8 @@ class ItemShown:
     standing: ItemStanding
     error: str
     facts: Mapping[str, str]
+    detail: str
+    """The refusal in words, with the way on; empty if there is none."""
 
 
 @dataclass(frozen=True)
@@ -64,6 +66,11 @@ class BatchShown:
     items: tuple[ItemShown, ...]
 
     @classmethod
-    def from_batch(cls, batch: SigningBatch, at: datetime) -> "BatchShown":
-        items = tuple(build_from_attributes(ItemShown, batch_item) for batch_item in batch.items)
+    def from_batch(
+        cls, batch: SigningBatch, at: datetime, describe_refusal: Callable[[BatchItem], str]
+    ) -> "BatchShown":
+        items = tuple(
+            build_from_attributes(ItemShown, item, detail=describe_refusal(item) if item.error else "")
+            for item in batch.items
+        )
         return build_from_attributes(cls, batch, standing=batch.get_status_at(at), items=items)

@@ -1,6 +1,6 @@
 """Matches a proposal's nominee to a stored record, in the same way for forms, API requests and spreadsheet rows."""
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass, replace
 from datetime import datetime
 from functools import cached_property
@@ -126,7 +126,14 @@ class NomineeFinder:
 
     def find_one(self, nominee: SubmittedNominee) -> NomineeMatch:
         self.load_records([nominee])
-        return self.find(nominee)
+        match = self.find(nominee)
+        if match.is_in_doubt or not match.matches:
+            return match
+
+        record = match.matches[0]
+        (cases,) = self._database.subject_records.list_nominations([record])
+        earlier_details = [case.particulars for case in cases]
+        return replace(match, is_in_doubt=is_described_differently(match.as_new, record, earlier_details))
 
     def load_records(self, nominees: Iterable[SubmittedNominee]) -> None:
         """Load at once the records that `find` needs for these nominees."""
@@ -291,6 +298,21 @@ class NomineeFinder:
             self._candidates.add(record_of_other)  # renamed since its id was derived
             new_id = build_new_record_id(identity, self._candidates.by_id)
         return new_id
+
+
+def is_described_differently(nominee: Candidature, record: Subject, earlier_details: Collection[Particulars]) -> bool:
+    """Return whether a nominee who matches a record by name alone has a post or honorific that it never had."""
+    if (nominee.birth and record.birth) or (nominee.staff_number and record.staff_number):
+        return False
+
+    post = nominee.particulars.post
+    earlier_posts = {details.post for details in earlier_details if details.post}
+    if post and earlier_posts and not any(is_same_name(post, earlier_post) for earlier_post in earlier_posts):
+        return True
+
+    honorific = nominee.particulars.honorific
+    earlier_honorifics = {details.honorific for details in earlier_details if details.honorific}
+    return bool(honorific and earlier_honorifics) and honorific not in earlier_honorifics
 
 
 def may_be_on_record_at(database: Database, candidature: Candidature, unit_id: str) -> bool:

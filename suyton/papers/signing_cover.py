@@ -9,16 +9,11 @@ from suyton.papers.formatting import Content, build_verification_link_fields, fo
 
 
 def build_signing_cover(draft: Decision, warnings: Sequence[str], verification_url: str, at: datetime) -> Content:
-    remarks = [
-        f"{step.body_name} ({step.clearance.name}): {step.clearance.remark}"
-        for step in draft.review.steps
-        if step.clearance and step.clearance.remark
-    ]
     return {
         "title": draft.title,
         "signer": draft.signer_name,
         "printed": format_official_time(at),
         "warnings": list(warnings),
-        "remarks": remarks,
+        "remarks": draft.review.remarks,
         **build_verification_link_fields(verification_url, build_cover_qr_url(verification_url)),
     }

@@ -28,9 +28,9 @@ FEW = 1
 MANY = 30
 MOST = 25
 """No page needs more statements than this, apart from the signer's card."""
-FOR_SIGNERS_CARD = {"/signing": 36}
+FOR_SIGNERS_CARD = {"/signing": 41}
 """The card reads the votes, allowances, units, records and time limits of a decision's recipients, and its signer's
-name, and runs the checks of `verify`.
+name and authority. It runs the checks of `verify`, and records what the signer is shown.
 """
 
 

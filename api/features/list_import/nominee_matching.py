@@ -5,9 +5,10 @@ from collections.abc import Collection, Mapping, Sequence
 
 from api.features.list_import.context import ImportContext
 from api.features.list_import.import_plan import NEW, AmbiguousName
-from api.services.nominee_matching import NomineeFinder, NomineeMatch, SubmittedNominee
+from api.services.nominee_matching import NomineeFinder, NomineeMatch, SubmittedNominee, is_described_differently
 from suyton.domain.name_matching import canonicalize_name, is_same_name
 from suyton.domain.nomination.candidature import Candidature
+from suyton.domain.nomination.nominee_details import Particulars
 from suyton.domain.record.fact_acts import Subject
 from suyton.domain.record.identity import describe_record, format_birth
 
@@ -26,11 +27,11 @@ class RowMatcher:
 
         finder.load_records(rows)
         matches = list(map(finder.find, rows))
-        self._posts: defaultdict[str, list[str]] = defaultdict(list)
-        """The posts under which each record was nominated, the latest last."""
+        self._details: defaultdict[str, list[Particulars]] = defaultdict(list)
+        """The details with which each record was nominated, the latest last."""
         if record_ids := {record.id for match in matches for record in match.matches}:
             for case in ctx.database.case_queries.list_subject_nominations(finder.unit_id, record_ids):
-                self._posts[case.subject_id].append(case.particulars.post)
+                self._details[case.subject_id].append(case.particulars)
 
         claimants_by_record_id: defaultdict[str, list[Candidature]] = defaultdict(list)
         for row, match in zip(rows, matches, strict=True):
@@ -51,7 +52,7 @@ class RowMatcher:
         if candidature and candidature.subject_id and not candidature.is_other_unit_itself:
             self._finder.remember(candidature)
             self._matched_record_ids.add(candidature.subject_id)
-            self._posts[candidature.subject_id].append(candidature.particulars.post)
+            self._details[candidature.subject_id].append(candidature.particulars)
         return candidature
 
     def _find_certain_record(self, row: SubmittedNominee, match: NomineeMatch) -> Subject | None:
@@ -66,7 +67,7 @@ class RowMatcher:
             for record in match.matches
             if is_same_name(record.workplace, nominee.workplace)
             and is_same_name(record.name, nominee.subject_name)
-            and any(post and is_same_name(post, nominee.particulars.post) for post in self._posts[record.id])
+            and any(is_same_name(post, nominee.particulars.post) for post in self._list_posts(record))
         ]
         if len(records_with_same_post) == 1:
             return records_with_same_post[0]
@@ -74,10 +75,10 @@ class RowMatcher:
             return None
 
         record = match.matches[0]
-        can_compare_posts = nominee.particulars.post and any(self._posts[record.id])
-        is_identity_proved = (nominee.birth and record.birth) or (nominee.staff_number and record.staff_number)
-        has_same_post = any(is_same_name(post, nominee.particulars.post) for post in self._posts[record.id])
-        return record if is_identity_proved or has_same_post or not can_compare_posts else None
+        return None if is_described_differently(nominee, record, self._details[record.id]) else record
+
+    def _list_posts(self, record: Subject) -> list[str]:
+        return [details.post for details in self._details[record.id] if details.post]
 
     def _ask_about_namesakes(self, match: NomineeMatch) -> Candidature | None:
         """Ask the user whether the row is about each namesake in turn, skipping those that other rows matched."""
@@ -98,7 +99,7 @@ class RowMatcher:
             answer = self._answers.get(question_text, "")
             if answer not in {record.id, NEW}:
                 answer = ""
-            posts = self._posts[record.id]
+            posts = self._list_posts(record)
             record_description = describe_record(record, job_title=posts[-1] if posts else "")
             self.questions[question_text] = AmbiguousName(
                 name=question_text, code=record.id, existing_name=record_description, answer=answer, is_nominee=True

@@ -1,6 +1,6 @@
 """Records what each account is shown of a decision or a dossier, and refuses its approval of anything else."""
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from datetime import UTC, datetime
 
@@ -15,8 +15,14 @@ from suyton.domain.decision.procedure import MERIT_WORDED, STAGES_BEFORE_ISSUE, 
 from suyton.domain.decision.state import Decision
 from suyton.domain.errors import ChangedSinceReading
 from suyton.domain.hashing import hash_text
-from suyton.domain.last_reading import Reading, check_decision_was_shown, check_dossier_was_shown
+from suyton.domain.last_reading import (
+    Reading,
+    check_decision_was_shown,
+    check_dossier_was_shown,
+    check_findings_were_shown,
+)
 from suyton.domain.nomination.state import Nomination
+from suyton.domain.record.record import Finding
 from suyton.domain.roles_and_permissions import Actor, Role
 
 
@@ -71,7 +77,10 @@ class LastReadings:
             for warning in briefed.format_warnings(self.sources.wording, "vi")
             if warning.code != "number_missing"  # numbering has its own refusal for that
         ]
-        return Reading(briefed.decision.revision, hash_decision_content(briefed.decision), frozenset(warnings))
+        remarks = [f"remark:{hash_text(remark)}" for remark in briefed.decision.review.remarks]
+        return Reading(
+            briefed.decision.revision, hash_decision_content(briefed.decision), frozenset(warnings + remarks)
+        )
 
     def _is_reworded_draft(self, decision: Decision) -> bool:
         if decision.stage is not DecisionStage.IN_SIGNING:
@@ -86,19 +95,38 @@ class LastReadings:
             reading = Reading(case.revision, is_complete=is_complete)
             self.database.readings.record(actor.account_id, {case.chain: reading})
 
+    def record_findings_shown(self, actor: Actor, case: Nomination, findings: Iterable[Finding]) -> None:
+        """Record the warnings about the nominee that an appraiser is shown. Not every view of the case has them."""
+        reading = Reading(revision=0, warnings=_hash_findings(findings))
+        self.database.readings.record(actor.account_id, {_build_findings_key(case.chain): reading})
+
     def check_dossier(self, sent_act: SentAct) -> None:
-        """Raise CaseChanged if the case of a new pass was proposed again or resubmitted since its appraiser read it."""
+        """Raise CaseChanged if the case of a new pass was sent again, or has a new warning, since it was read."""
         actor = sent_act.request.actor
         last_reading = self.database.readings.find_last(actor.account_id, sent_act.chain)
         if last_reading is None:
             return
 
+        now = datetime.now(UTC)
         queries = self.database.case_queries
         case = queries.get_nomination(sent_act.case_id)
-        if not is_appraiser(actor, case, datetime.now(UTC)) or queries.find_act_receipt(case.chain, sent_act.id):
+        if not is_appraiser(actor, case, now) or queries.find_act_receipt(case.chain, sent_act.id):
             return  # the act itself gives its refusal, or its first receipt
 
         read_revision = max(last_reading.revision, sent_act.request.expected_revision or 0)
         if read_revision < case.revision:
             unread_entries = queries.list_chain_entries(case.chain)[read_revision:]
             check_dossier_was_shown((sealed_entry.entry for sealed_entry in unread_entries), actor.account_id)
+
+        if findings_reading := self.database.readings.find_last(actor.account_id, _build_findings_key(case.chain)):
+            check_findings_were_shown(
+                _hash_findings(self.database.final_checks.list_warnings(case, now)), findings_reading
+            )
+
+
+def _build_findings_key(chain: str) -> str:
+    return f"{chain}/findings"
+
+
+def _hash_findings(findings: Iterable[Finding]) -> frozenset[str]:
+    return frozenset(f"{finding.code}:{hash_text(str(finding.facts))}" for finding in findings)

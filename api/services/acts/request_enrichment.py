@@ -304,9 +304,9 @@ class RequestEnricher:
     def _check_paper_entry_shown(self, decision: Decision, full_request: IssueOnPaper) -> None:
         try:
             self.readings.check_decision(full_request.actor, decision, full_request.expected_revision)
-        except CaseChanged:
+        except CaseChanged as error:
             self._dry_run_paper_entry(decision, full_request)  # its refusal comes first, because reading cannot end it
-            raise
+            raise CaseChanged(variant="paper_unread") from error
 
     def _dry_run_paper_entry(self, decision: Decision, full_request: IssueOnPaper | CorrectEntry) -> Decision:
         step = dry_run_paper_issue_or_correction(self.paper_sources, decision, full_request, datetime.now(UTC))

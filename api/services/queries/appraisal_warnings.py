@@ -1,6 +1,6 @@
 """What an appraiser is warned of besides the verdict. The nomination's page draws the same from the same queries."""
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from datetime import date
 
@@ -9,7 +9,6 @@ from api.services.papers.dependencies import Reader
 from api.services.queries.allowances import list_case_allowances
 from api.services.queries.archive_retention import list_missing_papers
 from api.services.queries.display_names import DisplayNames
-from api.services.queries.final_check_findings import load_appraisal_findings
 from api.services.queries.warning_model import WarningShown
 from api.services.texts.actor_text import ActorFormatter
 from api.services.texts.dossier_return_text import describe_return
@@ -21,6 +20,7 @@ from suyton.domain.nomination.outcomes_and_incidents import AgencyAnswer, Outcom
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.nomination.status_explanation import explain_blockers
+from suyton.domain.record.record import Finding
 from suyton.domain.roles_and_permissions import Role
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.working_days import to_local_date
@@ -58,13 +58,13 @@ class AppraisalWarnings:
     language: Language
     reader: Reader
 
-    def list_warnings(self, case: Nomination) -> tuple[WarningShown, ...]:
+    def list_warnings(self, case: Nomination, findings: Iterable[Finding]) -> tuple[WarningShown, ...]:
         return (
             *self._warn_about_procedure(case),
             *self._list_incidents(case),
             *self._describe_last_return(case),
             *self._warn_about_dossier(case),
-            *self._warn_about_nominee(case),
+            *self._warn_about_nominee(case, findings),
             *self._list_exceeded_allowances(case),
         )
 
@@ -147,9 +147,9 @@ class AppraisalWarnings:
             likeness = self._say("page.copies.report" if copy.has_same_report else "page.copies.summary")
         return f"{self._say('page.copies.title')} {copy.case.title}, {copy.case.year}: {likeness} ({copy.case.id})"
 
-    def _warn_about_nominee(self, case: Nomination) -> Iterator[WarningShown]:
+    def _warn_about_nominee(self, case: Nomination, findings: Iterable[Finding]) -> Iterator[WarningShown]:
         """Warn of the final check's findings, a move to another unit, namesakes' records and an earlier attempt."""
-        for finding in load_appraisal_findings(self.database, self.reader, case):
+        for finding in findings:
             yield WarningShown(finding.code, self._say(f"finding.{finding.code}", **dict(finding.facts)))
 
         move_warnings = MoveWarnings(self.database, self.wording, self.language, self.reader.actor, self.reader.at)

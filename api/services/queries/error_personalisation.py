@@ -4,6 +4,7 @@ from collections.abc import Mapping
 from contextlib import suppress
 from datetime import datetime
 
+from api.services.texts.finding_text import format_refusal_facts
 from api.services.visibility import check_may_view_person, compute_visibility, may_read_unit_data
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.queries.visibility import Visibility
@@ -15,6 +16,19 @@ ID_FACT_KEYS = frozenset({"nomination", "round", "holder", "subject"})
 """Keys of refusal facts that may hold the id of a case or a person."""
 REUSE_FACT_KEYS = frozenset({"achievement", "initiative"})
 """With these keys the nomination may be another unit's, which must not be named."""
+
+
+def format_refusal(
+    database: Database,
+    wording: Wording,
+    language: Language,
+    code: str,
+    facts: Mapping[str, str],
+    reader: Actor,
+    at: datetime,
+) -> str:
+    facts = replace_ids_with_names(database, wording, language, add_reader_roles(facts, reader, at), reader, at)
+    return wording.format_message(language, f"error.{code}", **format_refusal_facts(wording, language, facts))
 
 
 def add_reader_roles(facts: Mapping[str, str], reader: Actor, at: datetime) -> dict[str, str]:

@@ -55,6 +55,15 @@ class DraftReview:
         return tuple(step.clearance for step in self.steps if step.clearance)
 
     @property
+    def remarks(self) -> list[str]:
+        """Each reviewer's remark, after their body and name."""
+        return [
+            f"{step.body_name} ({step.clearance.name}): {step.clearance.remark}"
+            for step in self.steps
+            if step.clearance and step.clearance.remark
+        ]
+
+    @property
     def cleared_by_ids(self) -> frozenset[str]:
         """The accounts that have cleared the draft, in person or through a substitute."""
         return frozenset().union(*(clearance.author.people for clearance in self.clearances))

@@ -103,6 +103,8 @@ async def test_an_award_is_given_once_and_stays_readable_when_retired(tmp_path):
 
         body = {"title": "Tặng danh hiệu", "award_id": AWARD, "signer_id": "chu-tich"}
         draft = "/decisions/" + await standing_body.open_case("/decisions", body | {"nomination_ids": ids[:1]})
+        for person in (signer, clerk):
+            await person.read(f"{draft}/briefing")
         await do_with_retries(signer, f"{draft}/preparation", {})
         await do_with_retries(signer, f"{draft}/signature", {"secret": SECRET})
         await do_with_retries(clerk, f"{draft}/issue", {"secret": SECRET})

@@ -107,6 +107,7 @@ async def test_the_day_from_the_form_reaches_every_paper_and_last_years_register
 
 async def test_the_earliest_day_is_that_of_the_vote_also_in_a_correction(own_province, office, case_id, draft):
     await do_act(office.standing, f"{draft}/merits", {"merit": "Như trên bản giấy"})
+    await office.clerk.read(f"{draft}/briefing")
     assert f"last vote on a recipient (29 Dec {LAST_YEAR})" in read_refusal(await enter(office, draft, december(28)))
     assert (await enter(office, draft, format_day_ahead(), number=7)).is_success
     await office.wait_for_stage("awarded", case_id)
@@ -123,7 +124,7 @@ async def test_the_earliest_day_is_that_of_the_vote_also_in_a_correction(own_pro
 
 
 async def test_a_printed_draft_keeps_its_limit_and_the_refusal_leads_to_a_new_one(own_province, office, case_id, draft):
-    await office.print_draft(draft)
+    assert (await office.clerk.get(f"{draft}/drawn/printed_draft")).is_success
     assert "withdraw the draft" in read_refusal(await enter(office, draft, december(31)))
 
     await do_act(office.standing, f"{draft}/taking-back", {})

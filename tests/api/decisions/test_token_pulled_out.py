@@ -132,6 +132,8 @@ async def test_an_absent_token_or_a_wrong_pin_signs_nothing_and_uses_up_no_numbe
     signer, clerk = [await sign_in_client(signing.client, login) for login in (SIGNER, "van-thu")]
     # Render the PDF first, so that only signing could change the decision afterwards.
     await signer.post_act_ok(f"/decisions/{signing.decision_id}/preparation", {})
+    for person in (signer, clerk):
+        await person.read(f"/decisions/{signing.decision_id}/briefing")
 
     key = make_unique_key()
     await check_refused_without_token_or_pin(signing, signer, "signature", key)

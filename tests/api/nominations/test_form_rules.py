@@ -56,6 +56,9 @@ async def test_a_state_order_needs_its_name(unit):
     proposal = await build_proposal(unit, **STATE_ORDER, **describe_person("Lý Văn Huân"))
     refused = await unit.post_act("/nominations", proposal)
     assert read_refusal(refused) == (422, "state_order_missing", ["state_order"])
+    unquoted = await unit.post_act("/nominations", proposal | {"state_order": "Huân chương Lao động hạng Ba"})
+    assert read_refusal(unquoted) == (422, "state_order_unknown", ["state_order"])
+    assert unquoted.json()["lists"]["orders"] == refused.json()["lists"]["orders"]
     await unit.post_act_ok("/nominations", proposal | {"state_order": refused.json()["lists"]["orders"][0]}, 201)
 
 
@@ -97,6 +100,22 @@ async def test_a_possible_namesake_is_never_guessed(unit, option):
     refused = await unit.post_act("/nominations", accountant)
     assert read_refusal(refused) == (409, "possible_namesake", ["subject_id"])
     await unit.open_case("/nominations", accountant | {"subject_id": refused.json()["facts"]["new_id"]})
+
+
+@pytest.mark.parametrize(
+    ("name", "change"),
+    [("Hà Minh Khác", {"post": "Kế toán"}), ("Lý Minh Khác", {"honorific": "mr"})],
+    ids=["post", "mr"],
+)
+async def test_a_known_name_with_another_post_or_honorific_is_asked_about(unit, name, change):
+    teacher = describe_person(name, post="Giáo viên", honorific="ms")
+    await unit.open_case("/nominations", await build_proposal(unit, **teacher))
+    await unit.open_case("/nominations", await build_proposal(unit, **teacher))
+
+    other = await build_proposal(unit, **teacher | change)
+    refused = await unit.post_act("/nominations", other)
+    assert read_refusal(refused) == (409, "possible_namesake", ["subject_id"])
+    await unit.open_case("/nominations", other | {"subject_id": refused.json()["facts"]["new_id"]})
 
 
 async def test_a_retry_gets_its_receipt_although_its_nominee_is_now_in_doubt(unit):

@@ -619,6 +619,8 @@ async def test_a_warning_that_arose_after_the_print_is_read_before_the_entry(pap
     measure["evidence"] = await paper_office.unit.upload_paper("other")
     await paper_office.unit.post_act_ok(f"/subjects/{subject_id}/facts", measure, 201)
 
-    assert read_problem(await paper_office.enter(draft, **scan)) == (409, "case_changed")
+    refusal = await paper_office.enter(draft, **scan)
+    assert read_problem(refusal) == (409, "case_changed")
+    assert "show it to the signer" in refusal.json()["detail"]
     await paper_office.clerk.read(f"{draft}/briefing")
     assert (await paper_office.enter(draft, **scan)).is_success

@@ -69,8 +69,8 @@ async def read_pages(standing_body, path, **params):
 
 
 @pytest.mark.parametrize("path", ["/prospects", "/honours"])
-async def test_the_pages_add_up_to_the_whole_list_that_released_clients_get(standing_body, path):
-    (whole,) = await read_pages(standing_body, path, limit=5)
+async def test_the_pages_add_up_to_the_whole_list(standing_body, path):
+    (whole,) = await read_pages(standing_body, path)
     pages = await read_pages(standing_body, path, page_size=25)
     assert len(whole) > 100
     assert {len(page) for page in pages[:-1]} == {25}
@@ -90,7 +90,9 @@ async def test_a_page_of_suggestions_ends_early_rather_than_judge_a_whole_unit(s
 async def test_the_order_follows_joined_records_cancellations_and_awards_kept_by_name(standing_body, award_id):
     last = {
         row["subject_id"]: row["last"]
-        for row in await standing_body.read_list("/honours", unit_id=UNIT, award_id=award_id)
+        for row in await standing_body.read_list(
+            "/honours", unit_id=UNIT, **({"award_id": award_id} if award_id else {})
+        )
     }
     assert [*last.values()] == sorted(last.values())
     assert [last.get(id_) for id_ in ("p000", "p002", "p003", "p006")] == [None, YEAR - 1, YEAR - 2, YEAR - 1]
