@@ -66,7 +66,8 @@ async def test_the_list_of_decisions_cites_the_grants_current_number(visitor, po
     standing_body = await sign_in_client(visitor, "so-noi-vu")
     (listed,) = [decision for decision in await standing_body.read_list("/decisions") if decision["id"] == draft.id]
     assert listed["refers_to_number"] == queries.get_decision("d-0").number
-    assert listed | {"next_acts": []} == await standing_body.read(f"/decisions/{draft.id}") | {"next_acts": []}
+    single_only = {"next_acts": [], "warnings": []}
+    assert listed | single_only == await standing_body.read(f"/decisions/{draft.id}") | single_only
 
 
 def test_a_correction_that_repeats_the_grant_is_refused(registrar):
