@@ -34,7 +34,7 @@ def service_database(postgres_url: str, ballot_keys: FolderKeys) -> Iterator[Dat
 def test_the_service_can_do_all_its_work(service_database):
     assert service_database.case_queries.is_database_ready()
     fill(service_database)
-    service_database.marks.record_verified_chain_heads()
+    service_database.audit_marks.record_verified_chain_heads()
     assert list_broken_chains(service_database) == []
 
 

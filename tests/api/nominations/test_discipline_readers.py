@@ -15,7 +15,7 @@ from temporalio.api.common.v1 import Payloads
 from suyton.adapters.persistence.tables.user_data import DisciplineAccessLogRow
 from suyton.domain.record.record import Discipline, Honour, Rating, RatingLevel
 from tests.api.callers import API, make_unique_key, read_problem, sign_in_client
-from tests.api.nominations.stages import UNIT, advance_nomination, create_nomination_at
+from tests.api.nominations.stages import UNIT, advance_nomination, propose_person
 from tests.environments.province import get_this_year
 from tests.pages.signing_in import sign_in
 
@@ -41,11 +41,6 @@ def record_facts(database, subject_id: str, *facts) -> None:
         id_ = make_unique_key()
         database.subject_records.declare(subject_id, id_, fact, None, standing_body, f"d{id_}", now)
         database.subject_records.confirm(subject_id, id_, standing_body, f"c{id_}", now)
-
-
-async def propose_person(client, stage: str):
-    person = {"subject_name": "Hà Văn Kỷ", "subject_id": f"ky-{make_unique_key()}", "post": "Chuyên viên"}
-    return await create_nomination_at(client, stage, subject_kind="individual", honorific="mr", **person)
 
 
 @pytest.fixture(scope="module")

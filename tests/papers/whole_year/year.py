@@ -197,6 +197,8 @@ class Year:
             usual_copies = read_page(browser.get(url).text).form("draft").untouched["copies_to"][0]
         typed = {"signer_id": SIGNER, "copies_to": f"{usual_copies}\nBáo Bắc Kạn"}
         decision, _ = self._submit_form(OFFICE, url, "draft", typed)
+        if subject == "deed":
+            self._read("signing_cover", subject, f"{decision}/drawn/printed_draft")
         steps.sign_and_issue(self._program, decision)
         self._decisions[subject] = decision
 

@@ -109,27 +109,27 @@ def test_a_chain_cut_short_with_its_head_and_revision_set_back_is_found(filled_d
 def test_a_case_set_back_with_all_that_belongs_to_it_is_known_by_the_last_check(filled_database):
     before = copy_of(filled_database)
     samples.send_back(filled_database, samples.build_proposal_step().state)
-    filled_database.marks.record_verified_chain_heads()
+    filled_database.audit_marks.record_verified_chain_heads()
     restore_from_copy(filled_database, before, but="audit_marks")
     assert list_broken_chains(filled_database) == [NOMINATION]
 
 
 def test_an_old_copy_of_everything_is_detected_by_a_hash_stored_elsewhere(filled_database):
-    first = filled_database.marks.record_verified_chain_heads()
+    first = filled_database.audit_marks.record_verified_chain_heads()
     old = copy_of(filled_database)
     samples.send_back(filled_database, samples.build_proposal_step().state)
-    second = filled_database.marks.record_verified_chain_heads()
-    assert filled_database.marks.record_verified_chain_heads() == second
-    assert filled_database.marks.old_chain_heads_match_hash(first)
-    assert filled_database.marks.old_chain_heads_match_hash(second)
+    second = filled_database.audit_marks.record_verified_chain_heads()
+    assert filled_database.audit_marks.record_verified_chain_heads() == second
+    assert filled_database.audit_marks.old_chain_heads_match_hash(first)
+    assert filled_database.audit_marks.old_chain_heads_match_hash(second)
     restore_from_copy(filled_database, old)
     assert list_broken_chains(filled_database) == []
-    assert filled_database.marks.old_chain_heads_match_hash(first)
-    assert not filled_database.marks.old_chain_heads_match_hash(second)
+    assert filled_database.audit_marks.old_chain_heads_match_hash(first)
+    assert not filled_database.audit_marks.old_chain_heads_match_hash(second)
 
 
 def test_a_check_does_not_vouch_for_a_chain_that_does_not_hold(filled_database):
-    filled_database.marks.record_verified_chain_heads(failed_chains=[NOMINATION])
+    filled_database.audit_marks.record_verified_chain_heads(failed_chains=[NOMINATION])
     marked = read_column(filled_database, "SELECT chain FROM audit_marks")
     assert NOMINATION not in marked
     assert "bloc:vhxh" in marked
