@@ -104,6 +104,9 @@ def fix_all_caps(name: str, *, is_person: bool = False) -> str:
 
     Abbreviations keep their capitals: ``UBND XÃ PHỦ THÔNG`` becomes ``UBND xã Phủ Thông``.
     """
+    if is_person and not name.isupper() and (honorific := _HONORIFIC_PREFIX.match(name)):
+        return honorific[0] + fix_all_caps(name[honorific.end() :], is_person=True)
+
     words = name.split()
     if len(words) < 2 or not name.isupper():
         return name

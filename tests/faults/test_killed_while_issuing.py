@@ -46,6 +46,8 @@ async def test_a_decision_is_issued_once_whatever_dies_on_the_way_of_its_paper(s
         path = f"/decisions/{draft}"
         signer = service.get_or_sign_in_user("pho-chu-tich")
         clerk = service.get_or_sign_in_user("van-thu")
+        for person in (signer, clerk):
+            person.fetch_json(f"{path}/briefing")
         await kill_workers_during(machine, ("signed",), signer, f"{path}/signature")
         await kill_workers_during(machine, ("numbered", "filled", "issued"), clerk, f"{path}/issue")
         for nomination in nominations:

@@ -13,7 +13,8 @@ from suyton.adapters.persistence.database import Database
 from suyton.domain.decision.changes_since_reading import hash_decision_content
 from suyton.domain.decision.procedure import MERIT_WORDED, STAGES_BEFORE_ISSUE, DecisionStage
 from suyton.domain.decision.state import Decision
-from suyton.domain.errors import ChangedSinceReading
+from suyton.domain.errors import CaseChanged, ChangedSinceReading
+from suyton.domain.final_check.warnings import names_reworded_deed
 from suyton.domain.hashing import hash_text
 from suyton.domain.last_reading import (
     Reading,
@@ -31,6 +32,15 @@ class LastReadings:
     database: Database
     sources: PaperSources
 
+    # --- forms -----------------------------------------------------------------------------------
+
+    def record_form_refused(self, actor: Actor, form_key: str) -> None:
+        self.database.readings.record(actor.account_id, {f"form:{form_key}": Reading(revision=0)})
+
+    def check_form_not_refused(self, actor: Actor, form_key: str) -> None:
+        if self.database.readings.find_last(actor.account_id, f"form:{form_key}"):
+            raise CaseChanged(variant="form_unread")
+
     # --- decisions -------------------------------------------------------------------------------
 
     def show_decisions(
@@ -46,6 +56,14 @@ class LastReadings:
                 readings_by_chain[briefed.decision.chain] = reading if is_complete else reading.as_incomplete()
         self.database.readings.record(reader.actor.account_id, readings_by_chain)
         return briefed_decisions
+
+    def record_draft_pdf_shown(self, reader: Reader, draft: Decision) -> None:
+        """Record the words of a draft's PDF, if the reader has read nothing else of it."""
+        account_id = reader.actor.account_id
+        if draft.stage is not DecisionStage.IN_SIGNING or self.database.readings.find_last(account_id, draft.chain):
+            return
+        for briefed in load_briefed_decisions(self.database, self.sources, reader, [draft], is_shown=False).values():
+            self.database.readings.record(account_id, {draft.chain: self._build_reading(briefed).as_incomplete()})
 
     def check_decision(self, actor: Actor, stored_decision: Decision, expected_revision: int | None) -> None:
         """Raise CaseChanged if the decision has words, prizes or warnings that the actor was not shown."""
@@ -100,11 +118,11 @@ class LastReadings:
         reading = Reading(revision=0, warnings=_hash_findings(findings))
         self.database.readings.record(actor.account_id, {_build_findings_key(case.chain): reading})
 
-    def check_dossier(self, sent_act: SentAct) -> None:
-        """Raise CaseChanged if the case of a new pass was sent again, or has a new warning, since it was read."""
+    def check_dossier(self, sent_act: SentAct, *, confirms_facts: bool) -> None:
+        """Raise CaseChanged if the case of a new pass was sent again since it was read, or has an unread warning."""
         actor = sent_act.request.actor
         last_reading = self.database.readings.find_last(actor.account_id, sent_act.chain)
-        if last_reading is None:
+        if last_reading is None and not confirms_facts:
             return
 
         now = datetime.now(UTC)
@@ -113,15 +131,26 @@ class LastReadings:
         if not is_appraiser(actor, case, now) or queries.find_act_receipt(case.chain, sent_act.id):
             return  # the act itself gives its refusal, or its first receipt
 
-        read_revision = max(last_reading.revision, sent_act.request.expected_revision or 0)
-        if read_revision < case.revision:
-            unread_entries = queries.list_chain_entries(case.chain)[read_revision:]
-            check_dossier_was_shown((sealed_entry.entry for sealed_entry in unread_entries), actor.account_id)
+        if last_reading:
+            read_revision = max(last_reading.revision, sent_act.request.expected_revision or 0)
+            if read_revision < case.revision:
+                unread_entries = queries.list_chain_entries(case.chain)[read_revision:]
+                check_dossier_was_shown((sealed_entry.entry for sealed_entry in unread_entries), actor.account_id)
+        self._check_findings(actor, case, now, confirms_facts=confirms_facts)
 
-        if findings_reading := self.database.readings.find_last(actor.account_id, _build_findings_key(case.chain)):
-            check_findings_were_shown(
-                _hash_findings(self.database.final_checks.list_warnings(case, now)), findings_reading
-            )
+    def _check_findings(self, actor: Actor, case: Nomination, at: datetime, *, confirms_facts: bool) -> None:
+        """Raise CaseChanged for a warning that is new since the actor read the warnings.
+
+        Somebody who never read them is stopped only from proving a deed that probably repeats another.
+        """
+        last_reading = self.database.readings.find_last(actor.account_id, _build_findings_key(case.chain))
+        if last_reading:
+            findings = self.database.final_checks.list_warnings(case, at)
+            check_findings_were_shown(_hash_findings(findings), last_reading.warnings)
+        elif confirms_facts and case.achievement_id:
+            findings = self.database.final_checks.list_warnings(case, at)
+            repeats = [finding for finding in findings if names_reworded_deed(finding, case)]
+            check_findings_were_shown(_hash_findings(repeats), frozenset())
 
 
 def _build_findings_key(chain: str) -> str:

@@ -21,7 +21,11 @@ def render_decision_pdf_with_cover(
 ) -> RenderedFile:
     """Render one of a decision's papers. Only today's printed draft gets a cover, and only if there is a need."""
     rendered_file = render_decision_pdf(sources, decision_id, paper, reader, is_download=is_download)
-    if paper is not DecisionPaper.PRINTED_DRAFT or sources.case_queries.day is not None:
+    if sources.case_queries.day is not None:
+        return rendered_file
+    if paper is DecisionPaper.DRAFT and is_download:
+        readings.record_draft_pdf_shown(reader, sources.case_queries.get_decision(decision_id))
+    if paper is not DecisionPaper.PRINTED_DRAFT:
         return rendered_file
 
     briefed = readings.show_decisions(reader, [sources.case_queries.get_decision(decision_id)]).get(decision_id)

@@ -61,6 +61,7 @@ async def enter_paper(caller, service, unit_id, name):
     clerk = await sign_in_client(caller, "van-thu")
     scan = (await clerk.upload("quet.pdf", "paper_original", build_plain_pdf(id_))).json()
     entry = {"number": next(NUMBERS), "signed_on": f"{datetime.now(HANOI):%Y-%m-%d}", "scan": scan}
+    await clerk.read(f"/decisions/{id_}/briefing")
     await clerk.post_act_ok(f"/decisions/{id_}/paper-original", entry)
     await wait_until(lambda: service.database.case_queries.get_nomination(case).stage == "awarded")
     return Paper(

@@ -66,6 +66,8 @@ async def test_a_name_in_capitals_is_refused_with_its_usual_spelling(unit):
     refused = await unit.post_act("/nominations", await build_proposal(unit, **describe_person("NÔNG THỊ HẠNH")))
     assert read_refusal(refused) == (422, "name_in_capitals", ["subject_name"])
     assert refused.json()["facts"]["better"] == "Nông Thị Hạnh"
+    refused = await unit.post_act("/nominations", await build_proposal(unit, **describe_person("Bà NÔNG THỊ HẠNH")))
+    assert refused.json()["facts"]["better"] == "Bà Nông Thị Hạnh"
 
 
 @pytest.mark.parametrize("name", ["VNPT CMC", "Câu lạc bộ SAO MAI"])
