@@ -95,5 +95,5 @@ async def test_the_examples_of_a_birth_are_accepted(anonymous_client, language):
 async def test_the_example_of_a_state_order_is_accepted(anonymous_client, language):
     unit = await sign_in_client(anonymous_client, UNIT)
     proposal = await unit.build_sudden_proposal(UNIT, f"Cứu nạn {make_unique_key()}") | {"award_id": "state_order"}
-    pattern = r"(?:such as|ví dụ:) (.+)\.$"
+    pattern = r"(?:such as|ví dụ:) (“[^.]+)\."
     await check_examples(unit, language, "/nominations", lambda order: proposal | {"state_order": order}, pattern)

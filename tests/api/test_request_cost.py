@@ -19,8 +19,8 @@ MOST = {
     "first use of a token": (4, 2),
     "who am I": (1, 2),
     "upload": (5, 2),
-    # Four statements are the final check's, and one looks up the key. One of each reads the case for its warnings.
-    "proposal": (30, 5),
+    # Four statements are the final check's. One of each looks up the key, and one reads the case for its warnings.
+    "proposal": (30, 6),
     "a case, by its unit": (4, 2),
     "a case, by the office": (3, 2),
     "tasks": (6, 2),  # one statement finds the deeds
