@@ -22,7 +22,7 @@ MOST = {
     # Four statements are the final check's. One of each looks up the key, and one reads the case for its warnings.
     "proposal": (30, 6),
     "a case, by its unit": (4, 2),
-    "a case, by the office": (3, 2),
+    "a case, by the office": (7, 2),  # four statements record that the officer has read this revision
     "tasks": (6, 2),  # one statement finds the deeds
     "act": (4, 3),  # one of each finds the receipt in the audit log
 }
