@@ -283,6 +283,7 @@ async def test_after_an_annulment_a_nomination_can_be_appraised_again_and_signed
     assert "entry_annulled" in await paper_office.notices(paper_office.signer, draft)
     await do_act(paper_office.signer, f"{draft}/strikes", {"nomination_id": returned, "reason": "Xem lại"})  # "Review"
     await do_act(paper_office.signer, f"{draft}/signature", {"secret": SECRET})
+    await paper_office.clerk.read(f"{draft}/briefing")
     await do_act(paper_office.clerk, f"{draft}/issue", {"secret": SECRET})
     await paper_office.wait_for_stage("awarded", signed)
     await paper_office.wait_for_stage("awaiting_decision", returned)
@@ -290,6 +291,7 @@ async def test_after_an_annulment_a_nomination_can_be_appraised_again_and_signed
     here = f"/nominations/{returned}"
     await do_act(paper_office.standing, f"{here}/return", {"reason": "Thiếu xác nhận"})
     await do_act(paper_office.unit, f"{here}/resubmission", {"remark": "Đã bổ sung"})
+    await paper_office.standing.read(here)
     unexplained = await send_with_retries(paper_office.standing, f"{here}/appraisal", {})
     assert read_problem(unexplained)[1] == "pass_unexplained", "it is judged by the award's whole rules"
     refused = await send_with_retries(paper_office.chairman, f"{draft}/paper-original/annulment", WHY)
