@@ -190,7 +190,8 @@ async def test_two_deeds_of_a_year_are_a_warning_that_the_pass_settles(nominee, 
 async def test_proposing_again_doubles_no_fact_and_strikes_only_what_it_corrects(nominee, second_deed):
     facts = [build_rating("good"), build_rating("completed", years_ago=2), build_attestation("conduct")]
     await nominee.withdraw(await nominee.propose("Cứu người trong lũ", facts=facts))
-    first_proposal, first_key = nominee.proposal, nominee.key
+    first_proposal = nominee.proposal
+    first_key = nominee.key
 
     await nominee.propose(second_deed, facts=[build_rating("excellent"), build_attestation("conduct")])
     await nominee.unit.post_act_ok("/nominations", first_proposal, 201, key=first_key)
