@@ -169,7 +169,6 @@ def _read_secret(prompt: str) -> str:
 
 @client_command
 def list_tasks(ctx: ClientContext) -> int:
-    """Print the user's tasks. A task's ``subject`` is its case, as ``type:id``, and ``until`` is its deadline."""
     terminal = ctx.terminal
     tasks = list(ctx.connect().work.tasks())
     rows = (

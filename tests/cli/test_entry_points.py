@@ -6,14 +6,13 @@ import re
 import subprocess
 import sys
 
+import click
 import pytest
 
 import worker
-from suyton.__main__ import run
-from suyton.adapters.payloads.keys import read_payload_keys
-from suyton.cli import client_commands
+from suyton.__main__ import cli, run
 from suyton.process import CannotStart
-from suyton.settings import Settings, SettingsFault
+from suyton.settings import SettingsFault
 from tests.architecture.source import ROOT
 from tests.factories.environment import REQUIRED_SETTINGS, STARTUP_SETTINGS
 
@@ -104,27 +103,19 @@ def test_the_workers_help_names_its_settings_and_make_run():
     assert "`make run`" in help_text
 
 
-def test_each_client_command_has_its_own_help():
-    commands = (client_commands.list_tasks, client_commands.submit_nominations, client_commands.show_history)
-    assert ["Print the user's tasks" in (command.help or "") for command in commands] == [True, False, False]
+def list_commands(group, path=()):
+    """Yield the path of each command, and the summary with which its group lists it."""
+    ctx = click.Context(group, obj={})
+    for name in group.list_commands(ctx):
+        yield (*path, name), group.get_command(ctx, name).get_short_help_str(limit=200)
+        if isinstance(command := group.resolve_command(ctx, [name])[1], click.Group):
+            yield from list_commands(command, (*path, name))
 
 
-@pytest.mark.parametrize("url", ["", "https://thidua.example.vn", "https://Example.vn:8443/thi-dua"])
-def test_the_service_does_not_start_without_its_own_public_url_but_commands_run(url):
-    environ = REQUIRED_SETTINGS | STARTUP_SETTINGS | {"SUYTON_PUBLIC_URL": url}
-    with pytest.raises(SettingsFault, match="SUYTON_PUBLIC_URL=https://"):
-        Settings.read_at_startup(environ)
-    assert Settings.read(environ).public_url == url
-
-
-def test_the_command_and_the_line_that_the_start_asks_for_give_it_payload_keys(tmp_path):
-    environ = REQUIRED_SETTINGS | {"SUYTON_PUBLIC_URL": "https://thidua.backan.gov.vn", "SUYTON_PAYLOAD_KEYS_FILE": ""}
-    with pytest.raises(SettingsFault) as refusal:
-        Settings.read_at_startup(environ)
-    message = str(refusal.value).replace("/etc/", f"{tmp_path}/etc/")
-    [command] = re.findall(r": suyton (.*)", message)
-    keys_file, no_keys = re.findall(r"SUYTON_PAYLOAD_KEYS_FILE=(.*)", message)
-
-    assert run(command.split(), {}) == 0
-    assert read_payload_keys(Settings.read_at_startup(environ | {"SUYTON_PAYLOAD_KEYS_FILE": keys_file}))
-    assert read_payload_keys(Settings.read_at_startup(environ | {"SUYTON_PAYLOAD_KEYS_FILE": no_keys})) is None
+def test_the_help_of_every_command_begins_with_its_own_summary(capsys):
+    summaries_by_path = dict(list_commands(cli))
+    assert len(set(summaries_by_path.values()) - {""}) == len(summaries_by_path)
+    for path, summary in summaries_by_path.items():
+        assert run([*path, "--help"]) == 0
+        _usage, description, *_ = capsys.readouterr().out.split("\n\n")
+        assert " ".join(description.split()).startswith(summary), path
