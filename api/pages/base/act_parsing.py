@@ -21,6 +21,7 @@ from suyton.domain.nomination.requests import ReturnForSupplement
 from suyton.domain.nomination.requests.main_steps import ProvenFact
 from suyton.domain.request import (
     Figure,
+    Money,
     Request,
     RequestT,
     map_field_markers,
@@ -230,6 +231,7 @@ FIELD_PARSERS: dict[Any, Callable[[Form, str], Any]] = {
     datetime: Form.parse_datetime,
     Decimal: Form.parse_score_field,
     Figure: Form.parse_measurement,
+    Money: Form.parse_money,
     int: Form.parse_whole_number,
     tuple[MovementHonour, ...]: parse_movement_honours,
     tuple[Guest, ...]: parse_guests,

@@ -31,6 +31,7 @@ from suyton.domain.rules.award_rules import (
 )
 from suyton.domain.rules.pack_display import Origin
 from suyton.domain.rules.province_rules import AwardAdviser, OwnAward, derive_own_code
+from suyton.domain.text.money_parsing import parse_vnd
 
 OWN_AWARD_CONDITIONS = (Measure.FOREIGNER, Measure.NEVER_HELD, Measure.NOT_POSTHUMOUS, Measure.NEVER_DISCIPLINED)
 """The conditions that need no further values. A rules file may use every measure."""
@@ -102,7 +103,7 @@ def _check_award_fields(award: OwnAward, paper_kinds: Collection[str]) -> None:
         and (Measure.FOREIGNER not in award.conditions or {*award.subjects} == {SubjectKind.INDIVIDUAL}),
         "dossier": is_choice(award.dossier, paper_kinds),
         "prize_multiple": not award.prize_multiple or _is_wage_multiple(award.prize_multiple),
-        "prize_vnd": not award.prize_vnd or (not award.prize_multiple and _parse_vnd(award.prize_vnd) > 0),
+        "prize_vnd": not award.prize_vnd or (not award.prize_multiple and _is_fixed_prize(award.prize_vnd)),
     }
 
     for field, is_valid in is_valid_by_field.items():
@@ -116,10 +117,9 @@ def _is_wage_multiple(text: str) -> bool:
     return bool(re.fullmatch(WAGE_MULTIPLE_PATTERN, text, re.ASCII) and text.strip("0.,"))
 
 
-def _parse_vnd(text: str) -> int:
-    """Parse 1,000 to 9,999,999,999 dong, with or without thousands separators; return 0 for anything else."""
-    is_amount = re.fullmatch(r"\d{4,10}|\d{1,3}([ .,]\d{3}){1,2}|\d([ .,]\d{3}){3}", text, re.ASCII)
-    return int(re.sub(r"\D", "", text)) if is_amount else 0
+def _is_fixed_prize(text: str) -> bool:
+    vnd = parse_vnd(text)
+    return vnd is not None and 1_000 <= vnd < 10**10
 
 
 def _build_toml_table(award: OwnAward) -> dict[str, Any]:
@@ -132,7 +132,7 @@ def _build_toml_table(award: OwnAward) -> dict[str, Any]:
 
     prize: dict[str, Any] = {}
     if award.prize_vnd:
-        prize["vnd"] = _parse_vnd(award.prize_vnd)
+        prize["vnd"] = parse_vnd(award.prize_vnd)
     if award.prize_multiple:
         prize["multiple"] = award.prize_multiple.replace(",", ".")
 

@@ -51,6 +51,7 @@ from suyton.domain.rules.pack_display import Origin, Stated, extract_award_id
 from suyton.domain.rules.policies import POLICIES, PolicyType
 from suyton.domain.rules.province_rules import ALLOWANCE_RULE, BASE_WAGE_RULE, BLOC_SCALE_PREFIX, OwnRule
 from suyton.domain.rules.rulebook import CandidateRule
+from suyton.domain.text.money_parsing import parse_vnd
 
 
 class Shape(StrEnum):
@@ -326,8 +327,7 @@ def _build_toml_table(shape: Shape, form_values: tuple[str, ...]) -> dict[str, A
             has_multiple_per_class = len(multiples) > 1
             return {"multiple": multiples[-1]} | ({"by_class": multiples} if has_multiple_per_class else {})
         case Shape.WAGE:
-            vnd = _require_regex_match(re.sub(r"[ .,]", "", form_values[0]), r"\d{6,9}")
-            return {"vnd": int(vnd), "valid_from": date.fromisoformat(form_values[1])}
+            return {"vnd": _parse_wage(form_values[0]), "valid_from": date.fromisoformat(form_values[1])}
         case Shape.DAY:
             day, month = map(_parse_int, form_values[0].split("/"))
             years_later = ("0", "1", "2").index(form_values[1]) if form_values[1:] else 0
@@ -336,6 +336,14 @@ def _build_toml_table(shape: Shape, form_values: tuple[str, ...]) -> dict[str, A
 
 
 WAGE_MULTIPLE_PATTERN = r"\d{1,3}([.,]\d{1,3})?"
+
+
+def _parse_wage(text: str) -> int:
+    # Wages that were stored up to 1.7.0 may have separators anywhere. `SetRule` refuses new ones.
+    vnd = parse_vnd(text) or parse_vnd(re.sub(r"[ .,]", "", text))
+    if vnd is None or not 100_000 <= vnd < 10**9:
+        raise ValueError(text)
+    return vnd
 
 
 def _parse_int(text: str) -> int:

@@ -14,6 +14,7 @@ from suyton.domain.rules.allowance import Allowance, AllowanceTerms, check_allow
 from suyton.domain.rules.award_rules import AwardCategory, Citation
 from suyton.domain.rules.province_rules import (
     ALLOWANCE_RULE,
+    BASE_WAGE_RULE,
     AwardAdviser,
     OwnAward,
     OwnDay,
@@ -22,6 +23,7 @@ from suyton.domain.rules.province_rules import (
     move_wage_date_to_path,
 )
 from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.text.money_parsing import parse_vnd
 from suyton.domain.units.province_settings import OnProvinceSettings, ProvinceSettings
 
 
@@ -79,6 +81,8 @@ class SetRule(OnOwnRules):
         return OwnRule(rule=rule, award_id=self.award_id, value=value, citation=citation, note=self.remark)
 
     def apply_to_own_rules(self, province_rules: OwnRules) -> Change[OwnRules]:
+        if self.rule.startswith(BASE_WAGE_RULE) and self.value and parse_vnd(self.value[0]) is None:
+            raise errors.RuleValueWrong(rule="base_wage", shape="wage")
         details = {"own_rule": self.rule, "award": self.award_id, "own_value": ", ".join(self.value)}
         return Change(
             province_rules.with_override(self.province_rule),
