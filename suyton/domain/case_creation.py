@@ -192,6 +192,8 @@ class Granting(Drafting):
         errors.RulesMissing,
         errors.MixedAwards,
         errors.MixedDestinations,
+        errors.EffectiveDateTooEarly,
+        errors.EffectiveDateTooLate,
         errors.AwardAlreadyHeld,
         errors.AwardRepeated,
         errors.NotLeading,

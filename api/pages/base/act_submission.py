@@ -146,6 +146,7 @@ def _describe_next_stage_and_notice(ctx: PageContext, chain: str, request: Reque
     case_type, case_id = parse_chain(chain)
     state = getattr(ctx.container.case_queries, f"get_{case_type}")(case_id)
     transition = request.require_permission(state, ctx.now).transition
+    request.check_before_accepting(state, ctx.now)
     next_stage = transition.to or (
         get_next_route_stage(state, transition.act) if isinstance(state, Nomination) else None
     )

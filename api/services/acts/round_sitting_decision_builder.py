@@ -28,6 +28,7 @@ from suyton.domain.decision.draft_review import DraftReview, plan_review
 from suyton.domain.decision.drafting import (
     build_change_recipients,
     build_recipients,
+    check_effective_date,
     choose_grant_or_forward,
     sort_by_subject_kind,
 )
@@ -169,6 +170,7 @@ class ListCaseBuilder:
         draft = replace(draft, kind=choose_grant_or_forward(nominations), **opening.terms)
         draft = self._with_cited_recipients(draft, nominations)
         self.get_nominations_in_order(opening.nomination_ids, draft.province_id)  # raises for another province's
+        check_effective_date(draft, nominations)
 
         workflow_input = self._check_draft_and_assign_signer(sent_act, draft, NamedCases(tuple(nominations)))
         self._database.final_checks.check_next_step(draft)

@@ -22,6 +22,7 @@ from suyton.domain.nomination.procedure import CANCELLED_STAGES, NominationStage
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.procedure import Act, Step, build_case_step
 from suyton.domain.rules.award_rules import NON_UNIT_SUBJECT_KINDS, SubjectKind
+from suyton.domain.working_days import to_local_date
 
 
 def sort_by_subject_kind(nominations: Iterable[Nomination]) -> tuple[Nomination, ...]:
@@ -44,6 +45,18 @@ def build_recipients(nominations: Iterable[Nomination]) -> tuple[Recipient, ...]
         )
         for nomination in nominations
     )
+
+
+def check_effective_date(new_draft: Decision, nominations: Iterable[Nomination]) -> None:
+    """Refuse a date that is years away. It may lie in the past, as on a decision that is typed in after its signing."""
+    if new_draft.effective_on is None:
+        return
+    first_year = min(nomination.year for nomination in nominations)
+    last_year = to_local_date(new_draft.stage_since).year + 1
+    if new_draft.effective_on.year < first_year:
+        raise errors.EffectiveDateTooEarly(day=new_draft.effective_on.isoformat(), year=first_year)
+    if new_draft.effective_on.year > last_year:
+        raise errors.EffectiveDateTooLate(day=new_draft.effective_on.isoformat(), year=last_year)
 
 
 def build_change_recipients(

@@ -66,6 +66,14 @@ def mark_issued_and_maybe_published(
     return Change(after, details | {"published": act.at.isoformat()} if is_published else details)
 
 
+def check_numbers_usable(number: int | None, golden_number: int | None = None) -> None:
+    """Refuse a number that no register has. None asks for the next free number."""
+    if number is not None and number < 1:
+        raise errors.NumberInvalid()
+    if golden_number is not None and golden_number < 1:
+        raise errors.GoldenNumberInvalid()
+
+
 def with_first_golden_number(decision: Decision, golden_number: int | None) -> Decision:
     if not golden_number or decision.kind is not DecisionKind.GRANT:
         return decision

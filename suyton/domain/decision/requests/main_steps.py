@@ -1,6 +1,7 @@
 """The acts that draft a decision, sign it electronically, number it and issue it."""
 
 from dataclasses import dataclass, replace
+from datetime import datetime
 from typing import Annotated
 
 from suyton.domain import errors
@@ -14,6 +15,7 @@ from suyton.domain.decision.requests.base import (
     DrawnPaper,
     OnDecision,
     build_prize_audit_facts,
+    check_numbers_usable,
     mark_issued_and_maybe_published,
     with_first_golden_number,
 )
@@ -193,6 +195,8 @@ class Number(OnDecision):
     refusals = [
         errors.DocumentNotPrepared,
         errors.NumberMissing,
+        errors.NumberInvalid,
+        errors.GoldenNumberInvalid,
         errors.NextNumberUnconfirmed,
         errors.NumberTaken,
         errors.WageChanged,
@@ -201,6 +205,9 @@ class Number(OnDecision):
         errors.OtherTitleNotIssued,
         *FINAL_CHECK_REFUSALS,
     ]
+
+    def check_before_accepting(self, case: Decision, at: datetime) -> None:
+        check_numbers_usable(self.number, self.golden_number)
 
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         dated_on = to_local_date(act.at)
@@ -216,7 +223,10 @@ class Renumber(OnDecision):
     reason: Reason
     endpoint = Endpoint("/number-correction", "Correct a number before the seal")
     example = {"number": 3128, "reason": "Gõ nhầm số."}
-    refusals = [errors.NumberTaken, errors.NextNumberUnconfirmed]
+    refusals = [errors.NumberInvalid, errors.NumberTaken, errors.NextNumberUnconfirmed]
+
+    def check_before_accepting(self, case: Decision, at: datetime) -> None:
+        check_numbers_usable(self.number)
 
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         after = replace(case, number=format_decision_number(self.number, case.symbol), numbered_paper=None)

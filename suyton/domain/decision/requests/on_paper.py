@@ -12,6 +12,7 @@ from suyton.domain.decision.requests.base import (
     DrawnPaper,
     OnDecision,
     build_prize_audit_facts,
+    check_numbers_usable,
     mark_issued_and_maybe_published,
     with_first_golden_number,
 )
@@ -73,8 +74,7 @@ class OnPaper(OnDecision):
     ]
 
     def check_before_accepting(self, case: Decision, at: datetime) -> None:
-        if self.number < 1:
-            raise errors.NumberInvalid()
+        check_numbers_usable(self.number)
 
     def validate_and_apply(self, case: Decision, act: Act, rulebook: Rulebook) -> Step[Decision]:
         permission = self.require_permission(case, act.at)
@@ -144,7 +144,11 @@ class IssueOnPaper(OnPaper):
         errors.StateOrderUnnamed,
         errors.AuthorityEndedBeforePrint,
         errors.DrafterCannotIssue,
+        errors.GoldenNumberInvalid,
     ]
+
+    def check_before_accepting(self, case: Decision, at: datetime) -> None:
+        check_numbers_usable(self.number, self.golden_number)
 
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         check_cleared(case)

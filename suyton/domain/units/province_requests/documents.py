@@ -85,14 +85,16 @@ class ContinueNumbers(OnProvinceSettings):
     symbol: str
     """The suffix after the number, such as ``QĐ-UBND``."""
     number: int
-    """The next number to assign; 0 is treated as 1."""
+    """The next number to assign; 1 if none has been used this year."""
     reason: Reason
     endpoint = Endpoint("/numbers", "Set the next number of a series")
     example = {"symbol": "QĐ-UBND", "number": 948, "reason": "Sổ văn bản đi đã đến số 947."}
-    refusals = [errors.NumberTaken]
+    refusals = [errors.NumberInvalid, errors.NumberTaken]
 
     def apply_change(self, case: ProvinceSettings, act: Act, rulebook: Rulebook) -> Change[ProvinceSettings]:
-        return Change(case, {"next_number": format_decision_number(self.number or 1, self.symbol)})
+        if self.number < 1:
+            raise errors.NumberInvalid()
+        return Change(case, {"next_number": format_decision_number(self.number, self.symbol)})
 
 
 class ShareRegister(OnProvinceSettings):
