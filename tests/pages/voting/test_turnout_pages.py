@@ -10,8 +10,13 @@ import re
 import pytest
 
 from suyton.domain.ballot.ballot import Choice
+from suyton.domain.rules.award_rules import VoteBy
+from suyton.domain.sitting.requests import OpenItem
+from tests.factories.blanks import FLAG
+from tests.factories.populated import TO_REPORT
 from tests.pages.page_reading import open_page, read_page, read_refresh_seconds
 from tests.pages.signing_in import open_as, sign_in
+from tests.support.in_process import build_app, open_http_client
 
 pytestmark = pytest.mark.slow
 
@@ -103,3 +108,16 @@ async def test_the_ballot_says_that_its_count_waits_for_written_opinions(visitor
     page = await open_as(visitor, "thu-ky", f"/ballots/{ballot_id}")
     # In English: "still awaiting written opinions (2 absent members"
     assert "còn chờ ý kiến bằng văn bản (2 thành viên vắng mặt" in page.words
+
+
+async def test_the_open_item_has_its_number_on_the_agenda(registrar, tmp_path):
+    round_ = registrar.database.case_queries.get_round("2023.vhxh")
+    proposals = [registrar.record_proposal(round_, unit_id, FLAG) for unit_id in ("so-thong-tin", "so-khoa-hoc")]
+    items = [registrar.appraise(registrar.record_system_acts(case, *TO_REPORT)) for case in proposals]
+    sitting, _ = registrar.convene("s-9", items, vote_by=VoteBy.ITEM_BY_ITEM)
+    last_item = OpenItem(registrar.actor("thu-ky"), sitting.agenda[-1].nomination_id)
+    registrar.open_sitting_ballot(registrar.record_request(registrar.record_attendance(sitting), last_item))
+
+    async with open_http_client(await build_app(registrar.database, tmp_path / "store")) as client:
+        for path in ("/sittings/s-9", "/sittings/s-9/wall"):
+            assert "Mục 2/2, đang bỏ phiếu" in (await open_as(client, "thu-ky", path)).words  # "Item 2 of 2"
