@@ -3,6 +3,7 @@
 import asyncio
 import re
 from dataclasses import replace
+from datetime import UTC, datetime, timedelta
 from urllib.parse import unquote
 
 import httpx
@@ -55,7 +56,8 @@ async def press_twice(tourist, step):
 
 
 @pytest.mark.completes("/demo/tours/{bloc_id}")
-async def test_a_visitor_takes_the_whole_route_and_can_take_it_again(tourist):
+@pytest.mark.parametrize("convenes_for_next_week", [False, True])
+async def test_a_visitor_takes_the_whole_route_and_can_take_it_again(tourist, convenes_for_next_week):
     users = Users(tourist)
     no = {"choices": {}, "rest": "no"}
 
@@ -75,6 +77,10 @@ async def test_a_visitor_takes_the_whole_route_and_can_take_it_again(tourist):
     await act("ban-du-an-2", f"{ballot.partition('#')[0]}/papers", no)
     assert (await press_twice(tourist, step=3))[0] == case
     await act("so-noi-vu", f"{case}/appraisal", {})  # without a remark, only a proven case passes
+    if convenes_for_next_week:
+        meets_at = (datetime.now(UTC) + timedelta(days=7)).isoformat()
+        sitting = {"council_id": "hoi-dong-tdkt", "meets_at": meets_at, "nomination_ids": [case.split("/")[2]]}
+        await act("thu-ky", "/sittings", sitting)
     ballot, _ = await press_twice(tourist, step=4)
     await act("uy-vien-15", f"{ballot.partition('#')[0]}/papers", no)
     for step, login, path in ((5, "pho-chu-tich", "signature"), (6, "van-thu", "issue")):
