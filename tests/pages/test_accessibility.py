@@ -123,3 +123,14 @@ async def test_a_refused_form_and_a_review_page_are_accessible_and_set_the_focus
         await page.locator("form#refuse button").last.click()
         await page.locator("form.last-look").wait_for()
         assert await find_violations(page) == []
+
+
+@pytest.mark.parametrize("language", LANGUAGES)
+async def test_the_public_header_fits_the_smallest_phone(browser, site, language):
+    async with open_window(browser, site, script=True) as page:
+        await page.context.add_cookies([{"name": "language", "value": language, "url": site}])
+        await page.set_viewport_size({"width": 320, "height": 600})
+        await page.goto("/verify")
+        assert await page.evaluate(LAYOUT_FAULTS) == []
+        switch = await page.locator(".top button[name=language]").bounding_box()
+        assert switch["x"] + switch["width"] <= 320
