@@ -87,7 +87,12 @@ class Wording:
         return self._get_formatter(language).vformat(sentence, (), facts)
 
     def format_notice(self, language: Language, code: str, facts: Mapping[str, str]) -> str:
-        return self.format_message(language, f"notice.{code}", **facts)
+        """Return a notice's text. If its reason is empty, leave out the label or colon that announces it."""
+        text = self.format_message(language, f"notice.{code}", **facts)
+        if facts.get("reason") != "" or not text.endswith(": "):
+            return text
+        reason_label = self.format_message(language, "page.reason")
+        return text.removesuffix(": ").removesuffix(f". {reason_label}") + "."
 
     def get_task_label(self, language: Language, act: str) -> str:
         vocabulary = "todo" if self.has_message(language, f"todo.{act}") else "act"

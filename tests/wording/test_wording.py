@@ -200,3 +200,20 @@ def test_a_weekday_within_a_sentence_keeps_its_capital(day, written):
 def test_points_in_a_refusal_have_a_decimal_comma(before, said):
     refusal = Wording.load().format_message("vi", "error.difference_unexplained", before=before, after="36.5")
     assert f"từ {said} thành 36,5" in refusal  # from; to 36.5
+
+
+@pytest.mark.parametrize("language", LANGUAGES)
+def test_no_notice_announces_a_reason_that_is_empty(language):
+    for key, sentence in WORDING.sentences[language].items():
+        if "{reason" in sentence and (match := re.fullmatch(r"(?:variant\.)?notice\.(\w+)\.?(\w*)", key)):
+            text = WORDING.format_notice(language, match[1], {"variant": match[2], "reason": ""})
+            assert text.endswith("."), text
+            assert not re.search("Reason|Lý do", text), text
+
+
+@pytest.mark.parametrize("language", LANGUAGES)
+def test_a_stage_that_cases_reach_without_a_council_names_none(language):
+    for reader in ("office", "unit"):
+        assert not re.search(
+            "Recommended|Hội đồng", WORDING.get_label(language, f"stage.{reader}", "awaiting_decision")
+        )

@@ -10,7 +10,7 @@ import pytest
 
 from suyton.domain import errors
 from suyton.domain.ballot.ballot import Choice, Tally, tally_ballot
-from suyton.domain.nomination.outcomes_and_incidents import HoldCause
+from suyton.domain.nomination.outcomes_and_incidents import SITTING_WITHOUT_QUORUM, HoldCause
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.procedure import Step
@@ -19,6 +19,7 @@ from suyton.domain.rules.award_rules import Station
 from suyton.domain.sitting import ballot as sitting_ballot
 from suyton.domain.sitting import requests as of_sitting
 from suyton.domain.sitting.attendance import compute_attendance_quorum
+from suyton.domain.sitting.notices import SittingNotices
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.state import Aside, Sitting
 from suyton.domain.sitting.tasks import list_open_tasks
@@ -44,6 +45,12 @@ def test_an_empty_attendance_postpones_no_sitting():
     request = of_sitting.RecordPresence(SECRETARY, present=(), closes_at=NOW, postpone_to=NOW + 7 * DAY)
     with pytest.raises(errors.NobodyPresent):
         request.check_before_accepting(CONVENED, CONVENED.meets_at)
+
+
+def test_the_notice_of_a_sitting_without_a_quorum_gives_that_reason():
+    request = of_sitting.RecordPresence(SECRETARY, ("uy-vien-01",), closes_at=NOW + DAY, postpone_to=NOW + 7 * DAY)
+    notices = SittingNotices(CONVENED, NOW).list_for_act(request, apply_request(CONVENED, request).state)
+    assert {notice.facts["reason"] for notice in notices} == {SITTING_WITHOUT_QUORUM}
 
 
 def test_the_council_holds_no_item_for_a_cause_that_only_the_service_gives():
