@@ -17,7 +17,7 @@ from api.features.list_import.people_columns import format_role_and_scope
 from suyton.adapters.spreadsheets.scores.score_sheet_reading import CellError
 from suyton.adapters.spreadsheets.spreadsheet_format import ParsedSpreadsheet, Question, SpreadsheetEntry
 from suyton.domain.accounts.procedure import PersonStage
-from suyton.domain.accounts.requests import LOGIN_PATTERN, AdmitPerson, Appoint
+from suyton.domain.accounts.requests import LOGIN_PATTERN, RESERVED_LOGINS, AdmitPerson, Appoint
 from suyton.domain.accounts.state import Office, Person
 from suyton.domain.errors import DomainError, OfficeUnknown
 from suyton.domain.name_matching import canonicalize_name, is_same_name, slugify_name
@@ -201,6 +201,8 @@ class _PeoplePlanner:
             yield from find_unprintable_name_errors(self._ctx, row, "name")
             if not LOGIN_PATTERN.fullmatch(login):
                 yield row.build_cell_error("login", "error.login_unfit", login=login)
+            elif login in RESERVED_LOGINS:
+                yield row.build_cell_error("login", "error.login_unfit", login=login, variant="reserved")
             elif login in self._taken_logins:  # in another province, so its owner is not named
                 yield row.build_cell_error("login", "error.login_taken", login=login)
         elif not row.values["login"] and login not in self._stored_people_by_login:

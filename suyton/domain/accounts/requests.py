@@ -30,12 +30,14 @@ from suyton.domain.endpoint_declaration import Endpoint
 from suyton.domain.name_matching import check_not_in_capitals
 from suyton.domain.procedure import Act, Change, Permit, Scopes
 from suyton.domain.request import LookedUp, Reason, Remark, Request
-from suyton.domain.roles_and_permissions import STAND_IN_ROLES, Appointment, Role
+from suyton.domain.roles_and_permissions import STAND_IN_ROLES, SYSTEM_ACTOR, Appointment, Role
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.working_days import check_deadline_in_future, start_of_day, to_local_date
 
 LOGIN_PATTERN = re.compile(r"[a-z0-9](?:[a-z0-9.@_-]{1,62}[a-z0-9])")
 """A login that can be typed on any keyboard and is safe in a URL."""
+RESERVED_LOGINS = frozenset({"invitations", SYSTEM_ACTOR.account_id})
+"""The name of another page under ``/people/``, and the id under which the service itself acts."""
 
 
 class OnPerson(Request[Person]):
@@ -97,6 +99,8 @@ class AdmitPerson(OnPerson):
     def apply_change(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
         if not LOGIN_PATTERN.fullmatch(self.login):
             raise errors.LoginUnfit(login=self.login)
+        if self.login in RESERVED_LOGINS:
+            raise errors.LoginUnfit(login=self.login, variant="reserved")
         check_not_in_capitals(self.name, "name", is_person=True)
         change = _add_appointment(case, self.office, self.begins_on, self.ends_on, act.at)
         return replace(change, facts={"login": case.login, "name": case.name, **change.facts})

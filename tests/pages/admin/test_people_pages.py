@@ -12,9 +12,10 @@ from urllib.parse import urlsplit
 import httpx
 import pytest
 
+from api.pages.routers import ROUTERS
 from api.web.files import stream_file
 from suyton.adapters.persistence.history.entry_filters import HistoryFilter
-from suyton.domain.roles_and_permissions import Appointment, Role
+from suyton.domain.roles_and_permissions import SYSTEM_ACTOR, Appointment, Role
 from suyton.domain.working_days import HANOI
 from tests.environments.province import PASSWORD
 from tests.pages.admin.new_person import NEW_PERSON
@@ -163,3 +164,25 @@ async def test_an_administrator_who_was_appointed_twice_finds_the_invitations(re
     registrar.database.accounts.add_appointment("quan-tri", again)
     async with open_http_client(await build_app(registrar.database, tmp_path)) as visitor:
         assert (await open_as(visitor, "quan-tri", "/people/invitations")).headings
+
+
+async def test_a_login_whose_page_is_another_page_is_refused(visitor):
+    form = (await open_as(visitor, "quan-tri", "/people")).form("admit_person")
+    paths = (route.path for router in ROUTERS for route in router.routes)
+    page_names = {match[1] for path in paths if (match := re.fullmatch(r"/people/([^/{]+)", path))}
+    assert page_names
+    for login in (*page_names, SYSTEM_ACTOR.account_id):
+        refused = await visitor.post(form.action, data=form.fields | NEW_PERSON | {"login": login})
+        assert (refused.status_code, "dành riêng" in refused.text) == (422, True), login  # "reserved"
+
+
+@pytest.mark.parametrize("chain", ["account:so-y-te", "province:bac-kan", "subscription:s-vanthu"])
+async def test_the_administrator_follows_the_changes_of_what_they_administer(visitor, app, monkeypatch, chain):
+    async def stream_nothing(*_):
+        for update in ():
+            yield update
+
+    monkeypatch.setattr(type(app.state.container.changes), "stream_updates", stream_nothing)
+    for login, status in (("quan-tri", 200), ("so-van-hoa", 404)):
+        await sign_in(visitor, login)
+        assert (await visitor.get("/events", params={"case": f"{chain}@1"})).status_code == status
