@@ -299,7 +299,8 @@ def test_access_that_ended_after_the_backup_is_ended_again_and_listed(service, c
     assert service.database.cases.assignment_for("pho-chu-tich", "bac-kan", datetime.now(UTC)) is None
     assert service.database.certificates.bound_to("chu-tich", datetime.now(UTC)) == ()
 
-    assert service.list_tags("so-y-te") == service.list_tags("so-van-hoa") == ["administrator:account:closed"]
+    assert service.list_tags("so-y-te") == ["administrator:account:closed"]
+    assert service.list_tags("so-van-hoa") == ["administrator:account:leaving_planned"]
     assert service.list_tags("so-noi-vu")[-1] == "account:tokens:revoked"
     assert service.list_tags("kiem-toan") == []
     listed_logins = {line.split(":")[0].strip() for line in capsys.readouterr().out.splitlines() if line[:2] == "  "}

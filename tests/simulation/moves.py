@@ -63,6 +63,7 @@ SAME_ROUTE = {
     "record_higher_decision": "record_higher_refusal",
     "record_recovery": "recover_part",
     "record_presence": "miss_quorum",
+    "dismiss_person": "plan_leaving",
 }
 """Acts that the route of another act does, depending on its body or its sender."""
 

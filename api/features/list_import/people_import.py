@@ -199,12 +199,7 @@ class _PeoplePlanner:
         if login_owner is None:
             yield from find_all_caps_name_errors(row, "name", is_person=True)
             yield from find_unprintable_name_errors(self._ctx, row, "name")
-            if not LOGIN_PATTERN.fullmatch(login):
-                yield row.build_cell_error("login", "error.login_unfit", login=login)
-            elif login in RESERVED_LOGINS:
-                yield row.build_cell_error("login", "error.login_unfit", login=login, variant="reserved")
-            elif login in self._taken_logins:  # in another province, so its owner is not named
-                yield row.build_cell_error("login", "error.login_taken", login=login)
+            yield from self._find_new_login_errors(row, login)
         elif not row.values["login"] and login not in self._stored_people_by_login:
             yield row.build_cell_error(
                 "login", "cell_fault.namesake_above", login=login, row=self._get_first_row(login)
@@ -216,6 +211,14 @@ class _PeoplePlanner:
             yield row.build_cell_error("login", "cell_fault.login_of_another", login=login, owner=login_owner.name)
         elif login_owner.stage is PersonStage.GONE:
             yield row.build_cell_error("login", "cell_fault.account_closed", login=login, owner=login_owner.name)
+
+    def _find_new_login_errors(self, row: SpreadsheetEntry, login: str) -> Iterator[CellError]:
+        if not LOGIN_PATTERN.fullmatch(login):
+            yield row.build_cell_error("login", "error.login_unfit", login=login)
+        elif login in RESERVED_LOGINS:
+            yield row.build_cell_error("login", "error.login_unfit", login=login, variant="reserved")
+        elif login in self._taken_logins:  # in another province, so its owner is not named
+            yield row.build_cell_error("login", "error.login_taken", login=login)
 
     def _plan_account_or_appointment(self, login: str, name: str, role_at_scope: str) -> ImportStep:
         """Plan to admit or to appoint a person. Raises what doing so would raise."""

@@ -5,6 +5,7 @@ from dataclasses import dataclass
 from datetime import UTC, datetime
 
 from api.services.acts.caller_key_and_province import find_administered_province, get_actor_key_and_time
+from api.services.acts.officer_assignment import CaseworkActs
 from api.services.acts.printable_text_checks import check_names_printable
 from api.services.visibility import check_administers_account
 from suyton.adapters.persistence.database import Database
@@ -39,4 +40,5 @@ class AccountActs:
         _, act_id, now = get_actor_key_and_time(request.actor, key)
         receipt = self.database.people.apply_request(person, request, act_id, now, self.rulebooks.packs()[-1])
         self.database.unsigned_drafts.refresh_review_tasks(datetime.now(UTC))
+        CaseworkActs(self.database).pass_dossiers_to_successors(datetime.now(UTC))
         return receipt

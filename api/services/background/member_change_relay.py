@@ -4,6 +4,7 @@ from datetime import UTC, datetime
 
 from temporalio.client import Client
 
+from api.services.acts.officer_assignment import CaseworkActs
 from api.services.background.periodic_task import PeriodicTask
 from api.services.temporal.errors import send_signal
 from suyton.adapters.persistence.case_queries import CaseQueries
@@ -43,7 +44,8 @@ class MemberWatch(PeriodicTask):
     """Polls for mergers and appointments, which can take effect on a date without any act.
 
     It invites new members of a council to its coming sittings, gives a tie to whoever chairs now, takes merged
-    units off open ballots, and passes on the cross-checks of units that have ended.
+    units off open ballots, and passes on the cross-checks of units that have ended and the dossiers of officers who
+    have left.
     """
 
     name = "members"
@@ -59,6 +61,7 @@ class MemberWatch(PeriodicTask):
     def _follow_changes(self, now: datetime) -> None:
         self._database.ballot_box.drop_absorbed_voters(now)
         self._database.round_tasks.refresh_tasks(now)
+        CaseworkActs(self._database).pass_dossiers_to_successors(now)
         for sitting in self._database.case_queries.list_open_sittings(EVERYTHING):
             council = self._database.accounts.get_council_for_sitting(sitting.council_id, now)
             if notices := [*invite_new_members(sitting, council, now)]:

@@ -23,6 +23,7 @@ class PersonAct(StrEnum):
     LEAVE = "enter_absence"
     COME_BACK = "end_absence"
     DISMISS = "dismiss_person"
+    PLAN_LEAVING = "plan_leaving"
     READMIT = "readmit_person"
 
 
@@ -32,9 +33,17 @@ _ADMINISTRATOR_OR_SERVICE = (Role.ADMINISTRATOR, Role.PROCESS)
 _ABSENCE_ENTERING_ROLES = (Role.ADMINISTRATOR, *STAND_IN_ROLES)
 ABSENCE_TAG = "account:absence:entered"
 DISMISSED_TAG = "administrator:account:closed"
+LEAVING_PLANNED_TAG = "administrator:account:leaving_planned"
+REOPENED_TAG = "administrator:account:reopened"
 APPOINTED_TAG = "administrator:office:given"
 
 # fmt: off
+PLAN_LEAVING = define_transition(
+    PersonAct.PLAN_LEAVING, at={PersonStage.AT_WORK}, by=_ADMINISTRATOR_OR_SERVICE,
+    tag=LEAVING_PLANNED_TAG, needs_reason=True, departure=USUAL,
+)
+"""The row that a dismissal takes if its last day is not over yet."""
+
 PROCEDURE: Procedure[PersonAct, PersonStage] = Procedure(
     "account",
     (
@@ -74,9 +83,10 @@ PROCEDURE: Procedure[PersonAct, PersonStage] = Procedure(
             PersonAct.DISMISS, at={PersonStage.AT_WORK}, to=PersonStage.GONE, by=_ADMINISTRATOR_OR_SERVICE,
             tag=DISMISSED_TAG, needs_reason=True, departure=USUAL,
         ),
+        PLAN_LEAVING,
         define_transition(
             PersonAct.READMIT, at={PersonStage.GONE, PersonStage.AT_WORK}, to=PersonStage.AT_WORK,
-            by=_ADMINISTRATOR_OR_SERVICE, tag="administrator:account:reopened", needs_reason=True, departure=USUAL,
+            by=_ADMINISTRATOR_OR_SERVICE, tag=REOPENED_TAG, needs_reason=True, departure=USUAL,
         ),
     ),
     binds=True,

@@ -13,6 +13,7 @@ from typing import Annotated, Any, ClassVar
 from suyton.domain import errors
 from suyton.domain.accounts.procedure import (
     ABSENCE_TAG,
+    PLAN_LEAVING,
     PROCEDURE,
     PersonStage,
 )
@@ -21,6 +22,7 @@ from suyton.domain.accounts.state import (
     Person,
     Substitute,
     Successor,
+    build_successor_facts,
     has_appointment_ended,
     overlaps_period,
     parse_role_and_scope,
@@ -143,16 +145,17 @@ class Appoint(OnPerson):
     def apply_change(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
         return _add_appointment(case, self.office, self.begins_on, self.ends_on, act.at)
 
-    def is_already_held_by(self, case: Person, at: datetime) -> bool:
-        """Return whether the person holds the office in their own right when it is to begin."""
-        role_at_scope = parse_role_and_scope(self.office)
+    def fit_to_successor(self, successor: Person, at: datetime) -> "Appoint | None":
+        """Return the appointment that a successor needs: until a later term of theirs, or none if one is running."""
         begins_at = max(start_of_day(self.begins_on), at)
-        return any(
-            role_at_scope.matches_appointment(appointment)
-            and appointment.is_live(begins_at)
-            and not appointment.in_place_of
-            for appointment in case.offices
-        )
+        if successor.stage is PersonStage.GONE or (successor.closes_at and successor.closes_at <= begins_at):
+            raise errors.SuccessorLeaves(name=successor.name)
+
+        terms = successor.list_own_terms(parse_role_and_scope(self.office), begins_at)
+        if not terms:
+            return self
+        term_begins_at = min(term.valid_from for term in terms)
+        return None if term_begins_at <= begins_at else replace(self, ends_on=to_local_date(term_begins_at) - _DAY)
 
     def list_follow_up_requests(self, case: Person, at: datetime) -> Iterator[tuple[str, OnPerson]]:
         return _relieve_previous_holder(self, case)
@@ -164,6 +167,8 @@ class Relieve(OnPerson):
     office: str
     reason: Reason
     last_day: date | None = None
+    term_begins_at: Annotated[datetime | None, LookedUp] = None
+    """If set, cancel only the term that was to begin then, which a hand-over gave."""
     endpoint = Endpoint("/relief", "End a role now")
     example = {"office": "records_clerk/bac-kan", "reason": "Chuyển công tác"}
     refusals = [errors.OwnAccount, errors.RoleNotHeld]
@@ -175,7 +180,11 @@ class Relieve(OnPerson):
         ):
             raise errors.RoleNotHeld(name=case.name)
         ends_at, end_details = _compute_end_time_and_details(self.last_day, act.at)
-        return Change(_end_roles_and_stand_ins(case, ends_at, role_at_scope), {"office": self.office, **end_details})
+        if self.term_begins_at:
+            after = _cancel_term(case, role_at_scope, self.term_begins_at)
+        else:
+            after = _end_roles_and_stand_ins(case, ends_at, role_at_scope)
+        return Change(after, {"office": self.office, **end_details})
 
 
 class EnterAbsence(OnPerson):
@@ -296,35 +305,45 @@ class RenamePerson(OnPerson):
 
 
 class DismissPerson(OnPerson):
-    """Close the account and end all its offices after `last_day`, or now.
+    """Close the account and end all its offices after `last_day`, or now. Until then its stage stays `at_work`.
 
-    Successors take over from then on; one who already holds the office keeps their own term. A new last day moves
-    the offices' ends and the successors' starts.
+    Successors take over the offices and the assigned dossiers from then on; one who already holds the office keeps
+    their own term. Open votes, a position on the council, signing authority and duties as a substitute lapse. A new
+    last day moves the offices' ends and the successors' starts.
     """
 
     reason: Reason
     last_day: date | None = None
     successors: tuple[Successor, ...] = ()
+    kept_successors: Annotated[tuple[Successor, ...], LookedUp] = ()
+    """Those who were named with an earlier last day, for the offices that `successors` leaves out."""
     is_reviewed_on_own_page = True
     endpoint = Endpoint("/dismissal", "Close a person's account")
     example = {"reason": "Nghỉ hưu", "last_day": "2026-12-31",
                "successors": [{"office": "records_clerk/bac-kan", "account_id": "van-thu"}]}  # fmt: skip
-    refusals = [errors.OwnAccount, errors.RoleNotHeld, errors.RoleAlreadyHeld, errors.AccountIsSubstitute]
+    refusals = [errors.OwnAccount, errors.RoleNotHeld, errors.SuccessorLeaves, errors.AccountIsSubstitute]
+
+    @property
+    def possible_audit_tags(self) -> frozenset[str]:
+        return super().possible_audit_tags | {PLAN_LEAVING.tag}
+
+    def require_permission(self, case: Person, at: datetime) -> Permit[Any, Any]:
+        permission = super().require_permission(case, at)
+        ends_at, _ = _compute_end_time_and_details(self.last_day, at)
+        return replace(permission, transition=PLAN_LEAVING) if ends_at > at else permission
 
     def apply_change(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
-        held_roles_at_scopes = {
-            str(Office(appointment.role, appointment.scope_id))
-            for appointment in case.list_unexpired_appointments(act.at)
-        }
-        if any(successor.office not in held_roles_at_scopes for successor in self.successors):
+        own_offices = set(map(str, case.list_own_offices(act.at)))
+        if any(successor.office not in own_offices for successor in self.successors):
             raise errors.RoleNotHeld(name=case.name)
         ends_at, end_details = _compute_end_time_and_details(self.last_day, act.at)
         after = replace(_end_roles_and_stand_ins(case, ends_at), closes_at=ends_at if ends_at > act.at else None)
-        return Change(after, end_details)
+        return Change(after, end_details | build_successor_facts((*self.kept_successors, *self.successors)))
 
     def list_follow_up_requests(self, case: Person, at: datetime) -> Iterator[tuple[str, OnPerson]]:
-        for successor in self.successors:
-            first_day = self.last_day + _DAY if self.last_day else to_local_date(at)
+        ends_at, _ = _compute_end_time_and_details(self.last_day, at)
+        first_day = to_local_date(ends_at)
+        for successor in (*self.kept_successors, *self.successors):
             yield successor.account_id, Appoint(self.actor, successor.office, first_day, remark=f"← {case.name}")
 
     def invalidates_password(self, before: Person, after: Person) -> bool:
@@ -392,10 +411,7 @@ def _add_appointment(
     if ends_at is not None:
         check_deadline_in_future(ends_at, begins_at)
 
-    if any(
-        role_at_scope.matches_appointment(appointment) and overlaps_period(appointment, begins_at, ends_at)
-        for appointment in case.offices
-    ):
+    if any(overlaps_period(term, begins_at, ends_at) for term in case.list_own_terms(role_at_scope, at)):
         raise errors.RoleAlreadyHeld(name=case.name)
     if role_at_scope.role is Role.ADMINISTRATOR and case.list_stand_in_duties(at):
         raise errors.AccountIsSubstitute(name=case.name)
@@ -433,6 +449,18 @@ def _end_roles_and_stand_ins(case: Person, at: datetime, role_at_scope: Office |
         offices=tuple(filter(None, remaining_appointments)),
         stand_ins=_end_stand_ins(case.stand_ins, at, role_at_scope),
     )
+
+
+def _cancel_term(case: Person, office: Office, begins_at: datetime) -> Person:
+    """Remove the person's own term that was to begin at that time, and their substitutes in it."""
+    term = next(term for term in case.list_own_terms(office, begins_at) if term.valid_from == begins_at)
+    stand_ins = (
+        stand_in
+        for stand_in in case.stand_ins
+        if not (office.matches_appointment(stand_in.held) and term.is_live(stand_in.held.valid_from))
+    )
+    other_appointments = (appointment for appointment in case.offices if appointment != term)
+    return replace(case, offices=tuple(other_appointments), stand_ins=tuple(stand_ins))
 
 
 def _end_stand_ins(

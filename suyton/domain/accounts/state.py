@@ -3,7 +3,7 @@
 Bloc leader and deputy are not among them: they are derived from the bloc's year.
 """
 
-from collections.abc import Collection, Iterable
+from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass
 from datetime import datetime
 
@@ -72,6 +72,26 @@ class Successor:
     account_id: str
 
 
+SUCCESSOR_FACT_PREFIX = "successor:"
+"""A dismissal's audit entry has one such fact for each office that is handed over, with the successors' ids."""
+
+
+def build_successor_facts(successors: Iterable[Successor]) -> dict[str, str]:
+    account_ids_by_office: dict[str, list[str]] = {}
+    for successor in successors:
+        account_ids_by_office.setdefault(successor.office, []).append(successor.account_id)
+    return {f"{SUCCESSOR_FACT_PREFIX}{office}": ", ".join(ids) for office, ids in account_ids_by_office.items()}
+
+
+def parse_successor_facts(facts: Mapping[str, str]) -> tuple[Successor, ...]:
+    successors = []
+    for name, account_ids in facts.items():
+        if name.startswith(SUCCESSOR_FACT_PREFIX):
+            office = name.removeprefix(SUCCESSOR_FACT_PREFIX)
+            successors += [Successor(office, account_id) for account_id in account_ids.split(", ")]
+    return tuple(successors)
+
+
 @dataclass(frozen=True)
 class Person:
     """An account, and all offices that its holder has, had or will have."""
@@ -103,6 +123,16 @@ class Person:
     def list_stand_in_duties(self, at: datetime) -> tuple[Appointment, ...]:
         """List the roles that this person holds, or will hold, in the place of somebody absent."""
         return tuple(appointment for appointment in self.list_unexpired_appointments(at) if appointment.in_place_of)
+
+    def list_own_terms(self, office: Office, at: datetime) -> tuple[Appointment, ...]:
+        """List the person's unexpired terms in an office, without their duties as a substitute."""
+        appointments = filter(office.matches_appointment, self.list_unexpired_appointments(at))
+        return tuple(appointment for appointment in appointments if appointment.is_own)
+
+    def list_own_offices(self, at: datetime) -> tuple[Office, ...]:
+        """List the offices that the person holds or will hold in their own right."""
+        appointments = (appointment for appointment in self.list_unexpired_appointments(at) if appointment.is_own)
+        return tuple(dict.fromkeys(Office(appointment.role, appointment.scope_id) for appointment in appointments))
 
     def may_stand_in_for(self, absent_person: "Person", at: datetime) -> bool:
         """Return whether this person may substitute for the absent one. Auditors and administrators may not."""

@@ -47,7 +47,7 @@ PROCEDURE: Procedure[CaseworkAct, CaseworkStage] = Procedure(
             CaseworkAct.ASSIGN,
             at=set(CaseworkStage),
             to=CaseworkStage.ASSIGNED,
-            by=_STANDING,
+            by=(Role.STANDING_OFFICER, Role.PROCESS),  # the service passes a leaver's dossiers to the successor
             tag=ASSIGNED_TAG,
             undone_by=CaseworkAct.RELEASE,
             departure=USUAL,

@@ -1,7 +1,8 @@
 """Account administration. Each act and its audit entry are written in one transaction."""
 
 from collections.abc import Iterable, Iterator, Mapping
-from datetime import UTC, datetime
+from dataclasses import replace
+from datetime import UTC, datetime, timedelta
 
 from sqlalchemy import delete, select
 from sqlalchemy.orm import Session
@@ -11,6 +12,7 @@ from suyton.adapters.persistence.accounts.passwords import UNUSABLE_HASH_PREFIX,
 from suyton.adapters.persistence.audit.log import (
     NO_FILTER_KEYS,
     append_audit_entry,
+    find_entry_by_key,
     find_receipt_by_key,
     insert_notice,
     lock_audit_chain,
@@ -18,7 +20,7 @@ from suyton.adapters.persistence.audit.log import (
 )
 from suyton.adapters.persistence.audit.substitute_notices import build_absence_notices, build_duty_cut_notices
 from suyton.adapters.persistence.inserts import insert_if_absent
-from suyton.adapters.persistence.mapping import dataclass_to_columns, from_row, to_row
+from suyton.adapters.persistence.mapping import dataclass_to_columns, from_row
 from suyton.adapters.persistence.organisation.queries import (
     list_province_unit_ids,
     read_provinces,
@@ -36,7 +38,13 @@ from suyton.adapters.persistence.tables.organisation import (
 )
 from suyton.adapters.persistence.transactions import Queries, require_found
 from suyton.domain.accounts.last_working_day import PlannedLeaving
-from suyton.domain.accounts.procedure import APPOINTED_TAG, DISMISSED_TAG, PersonStage
+from suyton.domain.accounts.procedure import (
+    APPOINTED_TAG,
+    DISMISSED_TAG,
+    LEAVING_PLANNED_TAG,
+    REOPENED_TAG,
+    PersonStage,
+)
 from suyton.domain.accounts.requests import (
     AdmitPerson,
     Appoint,
@@ -53,13 +61,20 @@ from suyton.domain.accounts.state import (
     Successor,
     account_chain_id,
     list_assignable_offices,
+    parse_role_and_scope,
+    parse_successor_facts,
 )
 from suyton.domain.audit import Receipt
+from suyton.domain.case_references import parse_chain
 from suyton.domain.errors import LoginTaken, OfficeUnknown, SubstituteUnfit, Unknown
+from suyton.domain.procedure import Act
 from suyton.domain.roles_and_permissions import SINGLE_HOLDER_ROLES, Appointment, extract_bloc_id
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.text.sort_keys import vietnamese_sort_key
 from suyton.domain.units.organisation import Province
+
+_LEAVING_TAGS = (DISMISSED_TAG, LEAVING_PLANNED_TAG)
+"""Up to 1.7.0, a future last day has the first tag too."""
 
 
 class People(Queries):
@@ -86,6 +101,18 @@ class People(Queries):
         chains = select(ChainRow.chain).where(ChainRow.chain.startswith(account_chain_id("")))
         return frozenset(chain.removeprefix(account_chain_id("")) for chain in self._list_values(chains))
 
+    def map_successors_by_leaver_id(self) -> dict[str, tuple[Successor, ...]]:
+        """Map the accounts that are closed or will close to the successors that were named for them."""
+        query = select(EntryRow.chain, EntryRow.facts).where(EntryRow.tag.in_((*_LEAVING_TAGS, REOPENED_TAG)))
+        entries = self._list_rows(query.order_by(EntryRow.id))
+        return {parse_chain(chain).id: parse_successor_facts(facts) for chain, facts in entries}  # the last one counts
+
+    def list_planned_successors(self, person: Person, at: datetime) -> tuple[Successor, ...]:
+        """List the successors who stay if the person's last day is moved."""
+        with self._transactions.open_read_session() as session:
+            planned_departure = _read_planned_departure(session, person, at)
+        return planned_departure.successors if planned_departure else ()
+
     def apply_request(self, case: Person, request: OnPerson, key: str, at: datetime, rulebook: Rulebook) -> Receipt:
         """Apply an act to the stored account, or to ``case`` if the act creates it.
 
@@ -100,12 +127,13 @@ class People(Queries):
             for chain in sorted(map(account_chain_id, {case.id, *follow_up_requests_by_account_id})):
                 lock_audit_chain(session, chain)
 
-            (tag,) = request.possible_audit_tags
-            if receipt := find_receipt_by_key(session, case.chain, tag, request.to_act(key, at)):
+            if receipt := _find_receipt(session, case.chain, request, request.to_act(key, at)):
                 return receipt
 
             # The departure is read again, since another act may have changed it before the chains were locked.
             planned_departure = _find_planned_departure(session, request, case, at)
+            if planned_departure and isinstance(request, DismissPerson):
+                request = planned_departure.keep_successors(request)
             receipt = _apply_request_to_account(session, case, request, key, at, rulebook, planned_departure)
 
             for follow_up_index, (account_id, follow_up_request) in enumerate(
@@ -114,14 +142,29 @@ class People(Queries):
                 other_person = _load_person(session, require_account(session, account_id))
                 if other_person.province_id != case.province_id:
                     raise Unknown(noun="account", id=account_id)
-                if isinstance(follow_up_request, Appoint) and follow_up_request.is_already_held_by(other_person, at):
-                    continue  # a successor who has the office needs no new appointment
+                needed_request = (
+                    follow_up_request.fit_to_successor(other_person, at)
+                    if isinstance(follow_up_request, Appoint)
+                    else follow_up_request
+                )
+                if needed_request is None:
+                    continue
                 # One account may get several entries, and a key is unique within its chain.
                 follow_up_key = f"{key}:{follow_up_index}" if follow_up_index else key
                 _apply_request_to_account(
-                    session, other_person, follow_up_request.with_input_hash(), follow_up_key, at, rulebook
+                    session, other_person, needed_request.with_input_hash(), follow_up_key, at, rulebook
                 )
             return receipt
+
+
+def _find_receipt(session: Session, chain: str, request: OnPerson, act: Act) -> Receipt | None:
+    """Find the receipt of an earlier try, under whichever of the request's tags it was logged."""
+    sealed_entry = find_entry_by_key(session, chain, act.key)
+    if sealed_entry is None:
+        return None
+    tags = request.possible_audit_tags
+    tag = sealed_entry.entry.tag if sealed_entry.entry.tag in tags else min(tags)
+    return find_receipt_by_key(session, chain, tag, act)
 
 
 def _list_follow_up_requests(
@@ -134,14 +177,16 @@ def _list_follow_up_requests(
 
 def _find_planned_departure(session: Session, request: OnPerson, person: Person, at: datetime) -> PlannedLeaving | None:
     """Find the planned departure that this request moves or cancels."""
-    if not isinstance(request, DismissPerson | ReadmitPerson):
-        return None
+    return _read_planned_departure(session, person, at) if isinstance(request, DismissPerson | ReadmitPerson) else None
+
+
+def _read_planned_departure(session: Session, person: Person, at: datetime) -> PlannedLeaving | None:
     closes_at = session.scalar(select(AccountRow.closes_at).filter_by(id=person.id))
     if closes_at is None or closes_at <= at:
         return None
 
     entries = [sealed_entry.entry for sealed_entry in read_chain_entries(session, person.chain)]
-    dismissal_entry = [entry for entry in entries if entry.tag == DISMISSED_TAG][-1]
+    dismissal_entry = [entry for entry in entries if entry.tag in _LEAVING_TAGS][-1]
     # The dismissal also appointed the successors, in audit entries whose idempotency keys begin with its own.
     successions_query = select(EntryRow.chain, EntryRow.facts).where(
         EntryRow.tag == APPOINTED_TAG,
@@ -154,16 +199,30 @@ def _find_planned_departure(session: Session, request: OnPerson, person: Person,
     later_appointments_query = select(AppointmentRow).where(
         AppointmentRow.account_id != person.id, is_not_substitute, AppointmentRow.valid_from >= closes_at
     )
-    successors = []
+    appointed_successors = []
     roles_given_to_others = set()
     for row in session.scalars(later_appointments_query.order_by(AppointmentRow.role, AppointmentRow.scope_id)):
         role_at_scope = Office(row.role, row.scope_id)
         if row.valid_from == closes_at and (account_chain_id(row.account_id), str(role_at_scope)) in chain_role_pairs:
-            successors.append(Successor(str(role_at_scope), row.account_id))
+            appointed_successors.append(Successor(str(role_at_scope), row.account_id))
         elif row.role in SINGLE_HOLDER_ROLES:
             # The person does not get this office back, even if the departure is cancelled.
             roles_given_to_others.add(role_at_scope)
-    return PlannedLeaving(closes_at, entries, tuple(successors), frozenset(roles_given_to_others))
+
+    named_successors = parse_successor_facts(dismissal_entry.facts)  # none in an entry up to 1.7.0
+    holders = [successor for successor in named_successors if _holds_office(session, successor, closes_at)]
+    return PlannedLeaving(
+        closes_at=closes_at,
+        entries=entries,
+        successors=tuple(dict.fromkeys((*appointed_successors, *holders))),
+        appointed_successors=tuple(appointed_successors),
+        filled_roles=frozenset(roles_given_to_others),
+    )
+
+
+def _holds_office(session: Session, successor: Successor, at: datetime) -> bool:
+    person = _load_person(session, require_account(session, successor.account_id))
+    return any(term.is_live(at) for term in person.list_own_terms(parse_role_and_scope(successor.office), at))
 
 
 def _apply_request_to_account(
@@ -177,9 +236,8 @@ def _apply_request_to_account(
 ) -> Receipt:
     """Validate one request, store the changed account and its notices, and append the audit entry."""
     act = request.to_act(key, at)
-    (tag,) = request.possible_audit_tags
     head = lock_audit_chain(session, person.chain)
-    if receipt := find_receipt_by_key(session, person.chain, tag, act):
+    if receipt := _find_receipt(session, person.chain, request, act):
         return receipt
 
     account_row = session.get(AccountRow, person.id)
@@ -220,8 +278,7 @@ def _store_account_and_appointments(session: Session, person: Person, *, ends_ac
         session.add(account_row)
     account_row.name = person.name
     account_row.closes_at = person.closes_at
-    has_planned_departure = person.closes_at is not None
-    account_row.active = person.stage is PersonStage.AT_WORK or has_planned_departure
+    account_row.active = person.stage is PersonStage.AT_WORK
 
     if ends_access:
         account_row.password_hash = make_password_placeholder(at)
@@ -231,11 +288,18 @@ def _store_account_and_appointments(session: Session, person: Person, *, ends_ac
 
     session.execute(delete(AppointmentRow).where(AppointmentRow.account_id == person.id))
     session.execute(delete(AppointmentRow).where(AppointmentRow.in_place_of == person.id))
-    session.add_all(to_row(appointment, AppointmentRow, account_id=person.id) for appointment in person.offices)
+    for appointment in sorted(person.offices, key=lambda appointment: not appointment.is_own):
+        _insert_appointment(session, person.id, appointment)
     for substitute in person.stand_ins:
-        columns = {"account_id": substitute.account_id, **dataclass_to_columns(substitute.held, AppointmentRow)}
-        # A substitute who already holds this office from the same time keeps their own row.
-        insert_if_absent(session, AppointmentRow, **columns)
+        _insert_appointment(session, substitute.account_id, substitute.held)
+
+
+def _insert_appointment(session: Session, account_id: str, appointment: Appointment) -> None:
+    """Insert the row. The start is part of its key, so a duty that begins with another term is stored just after it."""
+    columns = dataclass_to_columns(appointment, AppointmentRow)
+    if not insert_if_absent(session, AppointmentRow, account_id=account_id, **columns):
+        later_start = appointment.valid_from + timedelta(microseconds=1)
+        _insert_appointment(session, account_id, replace(appointment, valid_from=later_start))
 
 
 def _check_office_exists(session: Session, province_id: str, role_at_scope: str) -> None:

@@ -2,8 +2,9 @@
 
 from collections.abc import Collection, Iterator
 from datetime import datetime
+from typing import NamedTuple
 
-from sqlalchemy import delete, select
+from sqlalchemy import delete, exists, or_, select
 from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.audit.log import (
@@ -17,7 +18,8 @@ from suyton.adapters.persistence.queries.officer_filters import (
     build_serving_officer_filter,
     select_assigned_nomination_ids,
 )
-from suyton.adapters.persistence.tables.cases import CaseworkRow
+from suyton.adapters.persistence.tables.audit_log import TaskRow
+from suyton.adapters.persistence.tables.cases import CaseworkRow, NominationRow
 from suyton.adapters.persistence.tables.organisation import AccountRow, AppointmentRow
 from suyton.adapters.persistence.transactions import Queries
 from suyton.domain.audit import Entry, Receipt
@@ -27,6 +29,20 @@ from suyton.domain.nomination.state import Nomination
 from suyton.domain.procedure import Act
 from suyton.domain.roles_and_permissions import Actor, Role
 from suyton.ports import Notice
+
+_NEEDS_OFFICER = or_(
+    exists().where(NominationRow.id == CaseworkRow.id, ~NominationRow.is_closed),
+    exists().where(TaskRow.subject == "nomination:" + CaseworkRow.id),
+)
+
+
+class LeftDossier(NamedTuple):
+    """A dossier whose last officer's account is closed."""
+
+    nomination_id: str
+    officer_id: str
+    standing_body_id: str
+    assigned_at: datetime
 
 
 class Casework(Queries):
@@ -41,6 +57,19 @@ class Casework(Queries):
         """List the accounts that serve in these standing bodies."""
         query = select(AppointmentRow.account_id).where(AppointmentRow.scope_id.in_(standing_body_ids))
         return self._list_values(query.where(*build_serving_officer_filter(at)).distinct())
+
+    def count_open_dossiers(self, officer_id: str, at: datetime) -> int:
+        query = select_assigned_nomination_ids(at).where(CaseworkRow.officer_id == officer_id, _NEEDS_OFFICER)
+        return len(self._list_values(query))
+
+    def list_left_dossiers(self, at: datetime) -> list[LeftDossier]:
+        """List the dossiers that still need an officer, and whose officer's account is closed."""
+        query = (
+            select(CaseworkRow.id, CaseworkRow.officer_id, CaseworkRow.office_id, CaseworkRow.since)
+            .where(CaseworkRow.officer_id.in_(select(AccountRow.id).where(~AccountRow.build_active_filter(at))))
+            .where(_NEEDS_OFFICER)
+        )
+        return [LeftDossier(*row) for row in self._list_rows(query)]
 
     def set_officer(self, case: Nomination, officer: Actor | None, expected_officer_id: str, act: Act) -> Receipt:
         """Give the dossier to an officer, or to nobody. A repeated idempotency key gets the same receipt."""
@@ -88,7 +117,8 @@ def build_casework_notices(case: Nomination, entry: Entry) -> Iterator[Notice]:
     new_officer_id = entry.facts.get("officer")
     old_officer_id = entry.facts.get("officer_before")
     params = {"by": entry.account_name, "unit": case.title, "award": case.award_id}
-    for code, account_id in (("dossier_given", new_officer_id), ("dossier_taken_away", old_officer_id)):
+    gain_code = "dossier_handed_over" if entry.role == Role.PROCESS else "dossier_given"
+    for code, account_id in ((gain_code, new_officer_id), ("dossier_taken_away", old_officer_id)):
         if account_id and account_id != entry.account_id and new_officer_id != old_officer_id:
             key = f"{entry.chain}:{entry.key}:{code}"
             yield Notice(
