@@ -9,7 +9,7 @@ from datetime import datetime, timedelta
 
 import pytest
 
-from api.services.acts.officer_assignment import CaseworkActs
+from api.services.background.member_change_relay import MemberWatch
 from suyton.domain.roles_and_permissions import Role
 from suyton.domain.working_days import HANOI, start_of_day
 from suyton.wording.locale_formats import format_day_and_month, format_local_date
@@ -163,7 +163,7 @@ async def test_dossiers_pass_after_the_last_day_also_if_the_successor_has_left_m
     casework = registrar.database.casework
     for days_ahead, officer_id in ((3, "so-noi-vu"), (4, "so-tu-phap"), (5, "so-tu-phap")):
         at = start_of_day(TODAY + timedelta(days_ahead))
-        CaseworkActs(registrar.database).pass_dossiers_to_successors(at)
+        MemberWatch(registrar.database)._follow_changes(at)
         assert casework.find_officers([CASE_ID], at)[CASE_ID].account_id == officer_id
     assert len(registrar.database.case_queries.list_chain_entries(f"casework:{CASE_ID}")) == 2
     assert list(registrar.database.case_queries.find_broken_audit_links()) == []
