@@ -31,6 +31,9 @@ nominations (default 6,000).
 ``python -m bench lists [COUNT]`` measures convening, drafting and issuing a list of COUNT names
 (default 400).
 
+``python -m bench drafts [COUNT]`` measures the pages of a signer and a reviewer for whom COUNT names
+wait (default 3,000), in drafts of several sizes.
+
 ``python -m bench history [COUNT]`` measures importing COUNT rows of earlier awards (default 100,000),
 and a tenth of them.
 
@@ -54,6 +57,7 @@ from bench import (
     preview,
     signing,
     start,
+    waiting_drafts,
     whole,
 )
 from bench.ballots import run
@@ -73,6 +77,7 @@ OF_ANY_SIZE: dict[str, Callable[..., None]] = {
     "pages": pages.report,
     "exports": exports.report,
     "lists": long_lists.report,
+    "drafts": waiting_drafts.report,
     "history": history.report,
     "preview": preview.report,
     "healing": healing.report,

@@ -1,12 +1,16 @@
 """The forms on a decision's page, with their choices and defaults."""
 
+from dataclasses import dataclass
+
 from api.pages.base.act_forms import ActForm, FileField, FormOptions, FormOptionsByRequest, build_fillable_act_forms
 from api.pages.base.context import PageContext
+from api.pages.base.formatting import Options
 from api.pages.decisions.drafting import SignerChoices, list_provinces_user_may_draft_in, list_ready_and_barred_signers
 from api.pages.decisions.hand_signed_entry import build_paper_entry_options_by_request
 from api.pages.decisions.recipient_labels import build_recipient_labels
-from api.services.papers.decisions import get_decision_rulebook
+from api.services.papers.decisions import apply_later_amendments, get_decision_rulebook
 from api.services.queries.signer_briefings import find_unconfirmed_number_message
+from suyton.adapters.persistence.decisions.redrafts import RedraftStatus
 from suyton.domain.decision import requests as of_decision
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.state import Decision, DecisionKind
@@ -15,12 +19,17 @@ from suyton.domain.units.organisation import Province
 from suyton.papers.decision import format_cancellation_title
 
 
-def may_draft_again(ctx: PageContext, decision: Decision) -> bool:
-    return (
-        decision.stage is DecisionStage.SENT_BACK
-        and decision.kind.is_grant_or_forward
-        and _get_province_or_successor(ctx, decision) in list_provinces_user_may_draft_in(ctx)
-    )
+def find_redraft_url(ctx: PageContext, decision: Decision, status: RedraftStatus) -> str | None:
+    """Return the URL of the form that drafts a returned draft again, if the user may and one of its names waits."""
+    if not status.waiting_recipients or not _may_draft(ctx, decision):
+        return None
+    match decision.kind:
+        case DecisionKind.CORRECT:
+            return f"/decisions/{decision.refers_to}/corrections?sent_back={decision.id}"
+        case DecisionKind.CANCEL:
+            return "#cancel_decision"
+        case _:
+            return f"/decisions/new?sent_back={decision.id}"
 
 
 def build_decision_act_forms(ctx: PageContext, decision: Decision, acts: set[str]) -> list[ActForm]:
@@ -80,13 +89,51 @@ def _format_next_number_hint(ctx: PageContext, decision: Decision) -> str:
     return ctx.say("page.decision_paper.number_lead", next=next_number)
 
 
-def build_cancellation_title(ctx: PageContext, decision: Decision) -> str:
-    return format_cancellation_title(decision, _get_decision_award(ctx, decision))
+@dataclass(frozen=True)
+class CancellationForm:
+    grant_id: str
+    title: str
+    signers: SignerChoices
+    recipient_options: Options
+    returned_draft: Decision | None = None
+    """The cancellation that came back, and whose recipients, ground, signer and reason fill the form."""
+
+
+def build_cancellation_form(ctx: PageContext, decision: Decision, status: RedraftStatus) -> CancellationForm | None:
+    """Build the form for the page of an issued grant, or of a cancellation that came back."""
+    if can_correct_or_cancel(ctx, decision):
+        title = format_cancellation_title(decision, _get_decision_award(ctx, decision))
+        recipients = apply_later_amendments(ctx.container.paper_sources, decision).current_recipients
+        returned_draft = None
+    elif decision.kind is DecisionKind.CANCEL and find_redraft_url(ctx, decision, status):
+        title = decision.title
+        recipients = status.waiting_recipients
+        returned_draft = decision
+    else:
+        return None
+
+    labels_by_id = build_recipient_labels(ctx, decision)
+    return CancellationForm(
+        grant_id=decision.refers_to or decision.id,
+        title=title,
+        signers=list_decision_signers(ctx, decision),
+        recipient_options=[
+            (recipient.nomination_id, labels_by_id[recipient.nomination_id]) for recipient in recipients
+        ],
+        returned_draft=returned_draft,
+    )
 
 
 def can_correct_or_cancel(ctx: PageContext, decision: Decision) -> bool:
+    """Return whether the user may amend this decision, and one of its awards still stands."""
     is_grant = decision.kind is DecisionKind.GRANT and decision.stage is DecisionStage.ISSUED
-    return is_grant and _get_province_or_successor(ctx, decision) in list_provinces_user_may_draft_in(ctx)
+    if not is_grant or not _may_draft(ctx, decision):
+        return False
+    return bool(apply_later_amendments(ctx.container.paper_sources, decision).current_recipients)
+
+
+def _may_draft(ctx: PageContext, decision: Decision) -> bool:
+    return _get_province_or_successor(ctx, decision) in list_provinces_user_may_draft_in(ctx)
 
 
 def _get_province_or_successor(ctx: PageContext, decision: Decision) -> Province:

@@ -30,7 +30,6 @@ def build_decision_preview(ctx: PageContext, decision: Decision) -> dict[str, An
         "preview": None,
         "preview_error": "",
         "has_unconfirmed_legal_basis": False,
-        "wage_change": _find_base_wage_change(ctx, decision),
     }
     try:
         if decision.scan:
@@ -55,10 +54,3 @@ def build_decision_preview(ctx: PageContext, decision: Decision) -> dict[str, An
         }
     except DomainError as error:
         return context | {"preview_error": ctx.format_domain_error(error)}
-
-
-def _find_base_wage_change(ctx: PageContext, decision: Decision) -> tuple[int, int] | None:
-    """Return the base wage at drafting and the one that applies now, in VND, if they differ."""
-    old_wage = ctx.get_visible_decision(decision.id).wage_vnd
-    new_wage = decision.wage_vnd
-    return (old_wage, new_wage) if old_wage and old_wage != new_wage and not ctx.past_day else None

@@ -5,8 +5,9 @@ from dataclasses import dataclass
 from datetime import UTC, datetime
 
 from api.services.papers.dependencies import PaperSources, Reader
-from api.services.queries.briefed_decisions import BriefedDecision, load_briefed_decisions
+from api.services.queries.briefed_decisions import NUMBERING_WARNING_CODES, BriefedDecision, load_briefed_decisions
 from api.services.queries.confirmable_facts import is_appraiser
+from api.services.queries.signer_briefings import NAMES_LEFT
 from api.services.temporal.act_sender import SentAct
 from api.services.visibility import compute_visibility
 from suyton.adapters.persistence.database import Database
@@ -93,7 +94,7 @@ class LastReadings:
         warnings = [
             f"{warning.code}:{hash_text(f'{warning.nomination_id} {warning.text}')}"
             for warning in briefed.format_warnings(self.sources.wording, "vi")
-            if warning.code not in {"number_missing", "next_number_unconfirmed"}  # numbering refuses for these
+            if warning.code not in {*NUMBERING_WARNING_CODES, NAMES_LEFT}  # the content's hash covers the names
         ]
         remarks = [f"remark:{hash_text(remark)}" for remark in briefed.decision.review.remarks]
         return Reading(

@@ -210,6 +210,8 @@ class ListCaseBuilder:
     def _build_amending_decision_case(self, sent_act: SentAct, opening: Correction | Cancellation) -> DecisionCase:
         award_decision = self._queries.get_decision(opening.decision_id)
         draft = self._build_empty_decision(sent_act, opening, award_decision.award_id, award_decision.province_id)
+        if isinstance(opening, Correction) and not opening.nomination_ids:
+            raise errors.NoCandidates(variant="nothing_corrected")
         nominations = self.get_nominations_in_order(opening.nomination_ids)
         recipients = build_change_recipients(award_decision, nominations, opening.names, opening.corrections)
         draft = replace(
@@ -266,7 +268,7 @@ class ListCaseBuilder:
     def get_nominations_in_order(self, nomination_ids: Sequence[str], province_id: str = "") -> tuple[Nomination, ...]:
         """Load each id once; raise NoCandidates if none, Unknown if one is missing or outside the province."""
         if not nomination_ids:
-            raise errors.NoCandidates()
+            raise errors.NoCandidates(variant="none_chosen")
         self._database.lost_acts.check_cases(*(f"nomination:{nomination_id}" for nomination_id in nomination_ids))
 
         nominations_by_id = self._queries.find_nominations_by_id(nomination_ids)

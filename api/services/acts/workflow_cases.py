@@ -13,7 +13,7 @@ from api.services.temporal.workflow_start_options import build_workflow_input
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Receipt
-from suyton.domain.decision.requests import REQUESTS_AFTER_ISSUE
+from suyton.domain.decision.requests import REQUESTS_AFTER_CLOSING
 from suyton.domain.decision.state import Decision
 from suyton.domain.errors import DomainError, Unsettled
 from suyton.domain.nomination.state import Nomination
@@ -67,7 +67,7 @@ class WorkflowActs:
         if is_new:
             check_printable(self.check_text, request)
 
-        may_restart = request.procedure.noun in {"nomination", "round"} or isinstance(request, REQUESTS_AFTER_ISSUE)
+        may_restart = request.procedure.noun in {"nomination", "round"} or isinstance(request, REQUESTS_AFTER_CLOSING)
         return (self.sender.load_case(sent_act) if may_restart else None), is_new
 
     def _limit_inherited_roles(self, sent_act: SentAct, stored_case: object) -> SentAct:

@@ -12,6 +12,9 @@ from suyton.domain.decision.signer_briefing import Briefing
 from suyton.domain.decision.state import Decision
 from suyton.wording import Language, Wording
 
+NUMBERING_WARNING_CODES = frozenset({"number_missing", "next_number_unconfirmed"})
+"""Numbering refuses for these, and its form asks for what is missing."""
+
 
 @dataclass(frozen=True)
 class BriefingWarning:
@@ -31,6 +34,14 @@ class BriefedDecision:
     """A draft has the names and prizes that a signature would print now."""
     briefing: Briefing
     decision_warnings: tuple[DecisionWarning, ...]
+
+    @property
+    def warnings_to_weigh(self) -> list[DecisionWarning]:
+        return [warning for warning in self.decision_warnings if warning.code not in NUMBERING_WARNING_CODES]
+
+    @property
+    def is_unusual(self) -> bool:
+        return bool(self.warnings_to_weigh or self.briefing.unusual_counts)
 
     def format_warnings(self, wording: Wording, language: Language) -> tuple[BriefingWarning, ...]:
         """List the warnings about the whole decision, and then those about each recipient, the gravest first."""

@@ -1,5 +1,6 @@
 """Loads the signer's briefing on draft decisions. Cases, rounds and entries are read in bulk."""
 
+from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import date, datetime
@@ -18,6 +19,7 @@ from suyton.domain.decision.recipient_names import rename_recipients
 from suyton.domain.decision.signer_briefing import (
     BRIEFING_TAGS,
     Briefing,
+    IrregularityKind,
     RecipientBriefing,
     UnusualFact,
     list_correction_facts,
@@ -29,6 +31,7 @@ from suyton.domain.decision.signers import has_signer_left
 from suyton.domain.decision.state import Decision, Recipient
 from suyton.domain.decision.unusual_facts import (
     PRECEDENT_TAGS,
+    SENT_BACK_TAGS,
     list_earlier_acts,
     list_nominee_facts,
     list_source_chains,
@@ -38,6 +41,8 @@ from suyton.domain.round.procedure import TIE_BROKEN
 from suyton.domain.units.organisation import UnitHistories
 from suyton.domain.working_days import to_local_date
 from suyton.ports import Rulebooks
+
+NAMES_LEFT = "names_left"
 
 
 def load_briefings(
@@ -68,6 +73,10 @@ def load_briefings(
     renaming_findings_by_case_id = database.final_checks.map_renaming_doubts(corrected_names_by_case_id)
     labels_by_case_id = queries.label_nominees(printed_lines_by_case_id)
 
+    sent_back_facts_by_decision_id = {
+        decision.id: _map_sent_back_facts(database, decision) for decision in decisions if decision.refers_to
+    }
+
     get_sitting = cache(queries.get_sitting)
     get_round = cache(queries.get_round)
 
@@ -77,9 +86,12 @@ def load_briefings(
         case = cases_by_id.get(recipient.nomination_id)
         if case is None:  # A correction or cancellation follows no vote, so its cases were not loaded.
             renaming_findings = renaming_findings_by_case_id.get(recipient.nomination_id, ())
-            return RecipientBriefing(
-                recipient, label, unusual=(*list_finding_facts(renaming_findings), *list_correction_facts(recipient))
+            amendment_facts = (
+                *list_finding_facts(renaming_findings),
+                *list_correction_facts(recipient),
+                *sent_back_facts_by_decision_id[decision.id].get(recipient.nomination_id, ()),
             )
+            return RecipientBriefing(recipient, label, unusual=amendment_facts)
 
         is_over_allowance = any(case.id in use.excess_ids for use in allowance_uses_by_case_id[case.id])
         sitting = get_sitting(case.sitting_id) if case.sitting_id else None
@@ -128,6 +140,22 @@ def load_briefings(
     return briefings_by_decision_id
 
 
+def _map_sent_back_facts(database: Database, amendment: Decision) -> dict[str, list[UnusualFact]]:
+    """Map the nominations of a correction or cancellation to the reasons why their previous draft was sent back."""
+    chains_by_case_id = database.redrafts.map_predecessor_chains(amendment)
+    all_chains = set().union(*chains_by_case_id.values())
+    entries_by_chain = database.case_queries.map_entries_by_chain(all_chains, SENT_BACK_TAGS)
+
+    facts_by_case_id: dict[str, list[UnusualFact]] = defaultdict(list)
+    for case_id, chains in chains_by_case_id.items():
+        for chain in chains:
+            facts_by_case_id[case_id] += [
+                UnusualFact(IrregularityKind.SENT_BACK_BEFORE, entry.account_name, entry.reason)
+                for entry in entries_by_chain.get(chain, ())
+            ]
+    return facts_by_case_id
+
+
 def list_warnings_for_drafter(
     sources: PaperSources, draft: Decision, at: datetime
 ) -> Iterator[tuple[Recipient, UnusualFact]]:
@@ -152,6 +180,16 @@ def list_decision_warnings(
     database: Database, sources: PaperSources, stored_decision: Decision, repriced_decision: Decision, at: datetime
 ) -> Iterator[DecisionWarning]:
     """Yield what its signer or clerk must know of a decision. ``repriced_decision`` has today's prizes."""
+    left_names = [recipient.honoured_name for recipient in stored_decision.recipients if recipient.struck]
+    if left_names and stored_decision.stage is DecisionStage.IN_SIGNING:
+        facts = {
+            "names": "; ".join(left_names),
+            "drafted": len(stored_decision.recipients),
+            "remaining": stored_decision.names,
+            "title": stored_decision.title,
+        }
+        yield DecisionWarning(NAMES_LEFT, "page.briefing.names_left", facts)
+
     if stored_decision.wage_vnd and stored_decision.wage_vnd != repriced_decision.wage_vnd:
         wages = {"before": stored_decision.wage_vnd, "now": repriced_decision.wage_vnd}
         yield DecisionWarning("wage_changed", "page.decision.wage_changed", wages)

@@ -129,9 +129,11 @@ def verify_paper_matches_print(
         yield Violation(Invariant.PAPER_MATCHES_PRINT, decision.chain, detail, repair_instructions.REVIEW)
 
 
-def verify_tasks_exist_iff_open(decision: Decision, tasks: Collection[Task]) -> Iterator[Violation]:
-    """Check that a decision has tasks if and only if it is open or its annulment is requested."""
-    if bool(tasks) != bool(list_open_tasks(decision)):
+def verify_tasks_exist_iff_open(
+    decision: Decision, tasks: Collection[Task], *, awaits_redraft: bool = False
+) -> Iterator[Violation]:
+    """Check that a decision has tasks if and only if it is open, or awaits its annulment or a new draft."""
+    if bool(tasks) != (bool(list_open_tasks(decision)) or awaits_redraft):
         detail = f"it is {decision.stage} and has {len(tasks)} tasks"
         yield Violation(Invariant.NO_DEAD_END, decision.chain, detail, repair_instructions.REPAIR_DATA)
 

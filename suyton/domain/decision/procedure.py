@@ -52,6 +52,7 @@ class DecisionAct(StrEnum):
     WORD_MERIT = "word_merit"
     REASSIGN = "reassign"
     TAKE_BACK = "take_back_draft"
+    ABANDON = "abandon_draft"
 
 
 _SIGNER_ROLES = (Role.VICE_CHAIRMAN, Role.CHAIRMAN)
@@ -64,6 +65,7 @@ SIGNED_STAGES = frozenset({DecisionStage.SIGNED, DecisionStage.NUMBERED, Decisio
 
 
 CLEARED = "reviewer:decision:cleared"
+RETURNED = "reviewer:decision:returned"
 SIGNED = "signer:decision:signed"
 NUMBERED = "clerk:decision:numbered"
 RENUMBERED = "clerk:decision:renumbered"
@@ -101,7 +103,7 @@ PROCEDURE: Procedure[DecisionAct, DecisionStage] = Procedure(
         ),
         define_transition(
             Act.RETURN, at={Stage.IN_SIGNING}, to=Stage.SENT_BACK, by=(Role.DRAFT_REVIEWER,),
-            tag="reviewer:decision:returned", needs_reason=True, departure=USUAL,
+            tag=RETURNED, needs_reason=True, departure=USUAL,
         ),
         define_transition(
             Act.STRIKE, at={Stage.IN_SIGNING}, by=(Role.PROCESS,),
@@ -174,6 +176,10 @@ PROCEDURE: Procedure[DecisionAct, DecisionStage] = Procedure(
         define_transition(
             Act.SEND_BACK, at={Stage.IN_SIGNING, Stage.SIGNED}, to=Stage.SENT_BACK, by=_SIGNER_ROLES,
             tag=SENT_BACK, needs_reason=True, departure=CORRECTION.only_at_stages(Stage.SIGNED),
+        ),
+        define_transition(
+            Act.ABANDON, at={Stage.SENT_BACK}, by=(Role.STANDING_OFFICER,),
+            tag="standing:decision:abandoned", needs_reason=True, departure=USUAL,
         ),
         define_transition(
             Act.STRIKE_RECIPIENT, at={Stage.IN_SIGNING}, by=_SIGNER_ROLES,

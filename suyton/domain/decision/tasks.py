@@ -6,7 +6,8 @@ from enum import StrEnum
 
 from suyton.domain.decision.procedure import STAGES_AWAITING_SEAL, DecisionAct, DecisionStage
 from suyton.domain.decision.signing_mode import AllowedSigningMethods
-from suyton.domain.decision.state import AnnulmentRequest, Decision
+from suyton.domain.decision.state import AnnulmentRequest, Decision, DecisionKind
+from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.roles_and_permissions import Author, Role
 from suyton.domain.task import Task
 
@@ -111,6 +112,19 @@ def build_take_back_task(draft: Decision) -> Task:
         since=draft.stage_since,
         until=draft.due_at,
         title=draft.title,
+    )
+
+
+def build_redraft_task(amendment: Decision) -> Task:
+    """Build the standing body's task for a correction or cancellation that was sent back."""
+    act = NominationAct.CANCEL if amendment.kind is DecisionKind.CANCEL else NominationAct.CORRECT
+    return Task(
+        subject=amendment.chain,
+        act=act.value,
+        role=Role.STANDING_OFFICER,
+        scope_id=amendment.standing_body_id,
+        since=amendment.stage_since,
+        title=amendment.title,
     )
 
 

@@ -1,13 +1,14 @@
-"""Unusual facts about a draft's nominations: earlier signers' reasons, corrected scores, casting votes, ended units."""
+"""Unusual facts about a draft's nominations: why they left earlier drafts, corrected scores, casting votes, ended units."""
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import date
 
 from suyton.domain.audit import CORRECTED_SCORES_FACT, Entry
 from suyton.domain.ballot.ballot import Candidate, Voter
-from suyton.domain.decision.procedure import RECIPIENT_STRUCK, SENT_BACK
+from suyton.domain.decision.procedure import RECIPIENT_STRUCK, RETURNED, SENT_BACK
 from suyton.domain.decision.signer_briefing import LEFT_DRAFT_TAGS, IrregularityKind, UnusualFact
 from suyton.domain.name_matching import may_be_same_name, strip_namesake_suffix
+from suyton.domain.nomination.outcomes_and_incidents import DRAFT_RETURNED
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.round.procedure import SCORES_CORRECTED, TIE_BROKEN
 from suyton.domain.rules.award_rules import SubjectKind
@@ -15,8 +16,12 @@ from suyton.domain.sitting.procedure import TIE_BROKEN as COUNCIL_TIE_BROKEN
 from suyton.domain.sitting.state import Opinion, Sitting
 from suyton.domain.units.organisation import UnitHistories
 
-_SIGNER_KINDS = {RECIPIENT_STRUCK: IrregularityKind.STRUCK_BEFORE, SENT_BACK: IrregularityKind.SENT_BACK_BEFORE}
-PRECEDENT_TAGS = frozenset({*_SIGNER_KINDS, SCORES_CORRECTED, TIE_BROKEN, COUNCIL_TIE_BROKEN})
+SENT_BACK_TAGS = frozenset({SENT_BACK, RETURNED})
+_KINDS_BY_DRAFT_TAG = {
+    RECIPIENT_STRUCK: IrregularityKind.STRUCK_BEFORE,
+    **dict.fromkeys(SENT_BACK_TAGS, IrregularityKind.SENT_BACK_BEFORE),
+}
+PRECEDENT_TAGS = frozenset({*_KINDS_BY_DRAFT_TAG, SCORES_CORRECTED, TIE_BROKEN, COUNCIL_TIE_BROKEN})
 """The entries that are read from the chains of `list_source_chains`."""
 
 
@@ -39,7 +44,7 @@ def list_earlier_acts(
     list_entries_by_chain: Mapping[str, Sequence[Entry]],
     candidates: Sequence[Candidate],
 ) -> Iterator[UnusualFact]:
-    """Yield earlier signers' reasons for dropping the case, corrections of its bloc's scores, and a casting vote.
+    """Yield the reasons why the case left earlier drafts, corrections of its bloc's scores, and a casting vote.
 
     ``list_entries_by_chain`` has the audit entries of the case's round, sitting and drafts. A casting
     vote lists its winners by the names that they had as ``candidates``, which may have been corrected since.
@@ -54,8 +59,9 @@ def list_earlier_acts(
 
     is_nominee_the_unit = not case.subject_id
     for entry in source_entries:
-        if entry.tag in _SIGNER_KINDS and (entry.chain, entry.reason) in drafts_and_reasons:
-            yield UnusualFact(_SIGNER_KINDS[entry.tag], entry.account_name, entry.reason)
+        nomination_reason = DRAFT_RETURNED if entry.tag == RETURNED else entry.reason
+        if entry.tag in _KINDS_BY_DRAFT_TAG and (entry.chain, nomination_reason) in drafts_and_reasons:
+            yield UnusualFact(_KINDS_BY_DRAFT_TAG[entry.tag], entry.account_name, entry.reason)
         elif entry.tag == SCORES_CORRECTED and is_nominee_the_unit:
             yield UnusualFact(IrregularityKind.SCORES_CORRECTED, entry.facts[CORRECTED_SCORES_FACT], entry.reason)
         elif any(f"; {name};" in f"; {entry.facts.get('chosen')};" for name in ballot_names):

@@ -55,6 +55,8 @@ def _build_change(world, grant, kind):
 def list_moves(world, case):
     if case.stage is DecisionStage.ISSUED:
         yield from _list_moves_after_issue(world, case)
+    elif case.stage is DecisionStage.SENT_BACK:
+        yield by_user(case, requests.AbandonDraft(STANDING_OFFICER, world.reason))
     else:
         yield from _list_review_moves(world, case)
         yield from _list_draft_moves(world, case)

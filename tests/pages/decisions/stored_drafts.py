@@ -11,6 +11,7 @@ from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.procedure import Step
 from suyton.domain.rules.award_rules import SubjectKind
 from tests.factories.blanks import MERIT, blank_decision
+from tests.factories.registrar import Registrar
 
 SIGNER = "pho-chu-tich"
 
@@ -29,7 +30,7 @@ HOUSING = "Đã xóa 150 nhà tạm"
 """A citation: "replaced 150 makeshift houses"."""
 
 
-def store_draft(registrar, decision_id, people):
+def store_draft(registrar: Registrar, decision_id: str, people, **fields):
     """Store a draft for people of one unit, each given as name, post and citation."""
     entry = registrar.database.case_queries.list_chain_entries(f"nomination:2023.vhxh.so-y-te.{MERIT}")[0].entry
     like = registrar.database.case_queries.get_nomination(f"2023.vhxh.so-y-te.{MERIT}")
@@ -56,4 +57,4 @@ def store_draft(registrar, decision_id, people):
         decision_id, MERIT, "Tặng Bằng khen", registrar.now, recipients=recipients,
         signer_name="Lê Thị Hạnh", code=f"7K3M9QXT24{decision_id[-2:]}",
     )  # fmt: skip
-    return registrar.record_request(blank, Draft(registrar.actor("so-noi-vu")))
+    return registrar.record_request(replace(blank, **fields), Draft(registrar.actor("so-noi-vu")))

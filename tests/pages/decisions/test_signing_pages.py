@@ -10,10 +10,9 @@ from datetime import UTC, datetime
 
 import pytest
 
-from api.pages.base import context
 from api.pages.decisions import signing
 from suyton.domain.decision.signing_batches import BatchAct, create_signing_batch
-from suyton.domain.task import Task
+from tests.pages.decisions.stored_drafts import FLOOD, HUONG, store_draft
 from tests.pages.page_reading import open_page, read_page, read_refresh_seconds, submit_form
 from tests.pages.signing_in import open_as, sign_in
 
@@ -84,17 +83,6 @@ async def test_a_paper_that_changed_while_its_page_was_open_is_not_signed(record
     assert "đã thay đổi sau khi đọc" in answer.text  # "changed after it was read"
 
 
-async def test_a_list_too_long_for_one_page_says_how_many_follow(recording_visitor, monkeypatch):
-    monkeypatch.setattr(signing, "MAX_PAPERS_LISTED", 1)
-    monkeypatch.setattr(context.PageContext, "user_tasks", property(lambda at: 2 * open_tasks(at)))
-    page = await open_as(recording_visitor, "pho-chu-tich", "/signing")
-    assert re.search(r"[1-9]\d* văn bản khác, hạn muộn hơn", page.text)  # "… more papers, due later"
-
-
-def open_tasks(at: context.PageContext) -> tuple[Task, ...]:
-    return at.container.case_queries.list_user_tasks(at.actor, at.now)
-
-
 @pytest.mark.slow
 async def test_no_batch_begins_without_a_paper_or_the_right_pin_and_the_page_says_why(visitor, app):
     before = app.state.container.database.signing_batches.list_latest_batches("pho-chu-tich")
@@ -158,3 +146,18 @@ async def test_where_other_papers_share_the_register_the_clerk_enters_each_numbe
     page = await open_as(recording_visitor, "van-thu", "/signing?act=issue&decision_id=d-8")
     assert "/decisions/d-8#number" in page.links
     assert "Ban hành văn bản này" not in page.text  # "Issue this one"
+
+
+@pytest.mark.slow
+async def test_the_signing_page_lists_drafts_up_to_a_number_of_names_and_always_the_one_asked_for(
+    populated, visitor, monkeypatch
+):
+    monkeypatch.setattr("api.pages.decisions.waiting_decisions.MAX_NAMES_LISTED", 4)
+    for draft_id in ("d-71", "d-72"):
+        store_draft(populated, draft_id, [(HUONG, f"Bác sĩ {draft_id} {number}", FLOOD) for number in range(4)])
+
+    page = await open_as(visitor, "pho-chu-tich", "/signing")
+    assert "/signing?act=sign&decision_id=d-72" not in page.links
+    assert re.search(r"[1-9]\d* văn bản khác, hạn muộn hơn", page.text)  # "… more papers, due later"
+    page = await open_page(visitor, "/signing?act=sign&decision_id=d-72")
+    assert page.form("sign").value("here") == "d-72"

@@ -10,6 +10,7 @@ from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.decisions.corrections_and_cancellations import is_change_obsolete
 from suyton.adapters.persistence.decisions.hand_signed_entry import read_draft_history
+from suyton.adapters.persistence.decisions.redrafts import awaits_redraft
 from suyton.adapters.persistence.maintenance import people_consistency
 from suyton.adapters.persistence.maintenance.consistency_snapshot import (
     Snapshot,
@@ -85,7 +86,9 @@ def find_decision_violations(
 
     yield from find_false_notices(snapshot, decision_batch)
     for decision in decision_batch:
-        yield from decisions.verify_tasks_exist_iff_open(decision, tasks_by_chain[decision.chain])
+        yield from decisions.verify_tasks_exist_iff_open(
+            decision, tasks_by_chain[decision.chain], awaits_redraft=awaits_redraft(session, decision)
+        )
         if is_change_obsolete(session, decision):
             yield from decisions.verify_no_task_to_sign_obsolete(decision, tasks_by_chain[decision.chain])
         if decision.stage.has_number and snapshot.has_no_recent_acts(decision.chain):

@@ -7,7 +7,7 @@ from suyton.domain import errors
 from suyton.domain.citation_text import check_merit_length, normalize_merit
 from suyton.domain.decision.requests.base import OnDecision
 from suyton.domain.decision.signers import check_role_may_sign, check_signer_or_chairman
-from suyton.domain.decision.state import Decision
+from suyton.domain.decision.state import Decision, mark_sent_back
 from suyton.domain.endpoint_declaration import EXAMPLE_ID, Endpoint
 from suyton.domain.name_matching import has_visible_text
 from suyton.domain.nomination.time_limits import signing_deadline
@@ -179,7 +179,7 @@ class SendBack(OnDecision):
 
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         check_signer_or_chairman(case, act.actor, self.require_permission(case, act.at).capacity.role)
-        return Change(replace(case, reason=self.reason))
+        return Change(mark_sent_back(case, self.reason))
 
 
 class TakeBackDraft(OnDecision):
@@ -191,3 +191,17 @@ class TakeBackDraft(OnDecision):
 
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         return Change(replace(case, reason=self.remark, is_taken_back=True))
+
+
+class AbandonDraft(OnDecision):
+    """The standing body gives up a correction or cancellation that was sent back, which ends its task to draft it again."""
+
+    reason: Reason
+    endpoint = Endpoint("/abandonment", "Give up an amendment that was sent back")
+    example = {"reason": "Đã kiểm tra lại: quyết định ghi đúng."}
+    refusals = [errors.StepNotNeeded]
+
+    def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
+        if not case.is_to_be_redrafted:
+            raise errors.StepNotNeeded(why="nothing_to_redraft")
+        return Change(replace(case, is_to_be_redrafted=False))

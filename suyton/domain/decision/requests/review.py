@@ -5,7 +5,7 @@ from dataclasses import replace
 from suyton.domain import errors
 from suyton.domain.decision.draft_review import Clearance, ReviewStep
 from suyton.domain.decision.requests.base import OnDecision
-from suyton.domain.decision.state import Decision, build_role_scopes
+from suyton.domain.decision.state import Decision, build_role_scopes, mark_sent_back
 from suyton.domain.endpoint_declaration import Endpoint
 from suyton.domain.nomination.time_limits import signing_deadline
 from suyton.domain.procedure import Act, Change, Scopes
@@ -68,7 +68,7 @@ class ReturnDraft(OnReview):
 
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         review_step = self.require_own_step(case, act)
-        after = replace(case, reason=self.reason, review=replace(case.review, is_sent_back=True))
+        after = replace(mark_sent_back(case, self.reason), review=replace(case.review, is_sent_back=True))
         return Change(after, {"reviewing_body": review_step.body_name})
 
     def build_notice_facts(self, case: Decision) -> dict[str, str]:

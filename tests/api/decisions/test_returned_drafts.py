@@ -1,0 +1,193 @@
+"""What the pages offer after a draft came back, and what its signer learns of names that have left it."""
+
+from functools import partial
+
+import pytest
+
+from tests.api.callers import read_problem, sign_in_client
+from tests.api.decisions.reviewers import appoint_reviewer, list_bodies
+from tests.api.nominations.stages import STANDING_BODY, UNIT, advance_nomination, create_nomination_at
+from tests.pages.page_reading import open_page, open_review, read_page, submit_form
+from tests.pages.signing_in import open_as
+from tests.support.papers.paper_office import do_act
+from tests.support.papers.plain_papers import SECRET
+from tests.support.waiting import wait_until
+
+pytestmark = pytest.mark.slow
+
+HEAD = "so-y-te"
+"""The login of the standing body's reviewer."""
+SIGNER = "pho-chu-tich"
+CHANGE = {"title": "Sửa theo kết luận", "signer_id": SIGNER, "reason": "Theo kết luận số 12"}
+GROUND = {"ground": "forged_evidence"}
+
+
+async def act_as(client, login, path, **body):
+    return await do_act(await sign_in_client(client, login), path, body)
+
+
+async def nominate(client, *names):
+    cases = [
+        await create_nomination_at(client, "awaiting_decision", subject_kind="individual", subject_name=name)
+        for name in names
+    ]
+    return [case["id"] for case in cases]
+
+
+async def wait_for_stage(client, case_ids, stage):
+    office = await sign_in_client(client, STANDING_BODY)
+    for case_id in case_ids:
+        await wait_until(partial(office.read, f"/nominations/{case_id}"), lambda case: case["stage"] == stage)
+
+
+async def draft(client, case_ids, **fields):
+    case = await advance_nomination(client, case_ids[0], "in_signing", draft={"nomination_ids": case_ids, **fields})
+    await wait_for_stage(client, case_ids, "in_signing")
+    return f"/decisions/{case['decision_id']}"
+
+
+async def grant(client, *names):
+    case_ids = await nominate(client, *names)
+    path = await draft(client, case_ids)
+    await advance_nomination(client, case_ids[0], "awarded")
+    await wait_for_stage(client, case_ids, "awarded")
+    return path, case_ids
+
+
+async def confirm(client, form, typed):
+    """Send a form, confirm its review, and return the page that follows."""
+    review = await open_review(client, form, typed)
+    confirmation = review.form(form.value("act"))
+    answer = await client.post(confirmation.action, data=confirmation.untouched)
+    return await open_page(client, answer.headers["location"])
+
+
+async def list_own(client, login, collection, path):
+    items = await (await sign_in_client(client, login)).read_list(collection)
+    return [item for item in items if item["subject"] == f"decision:{path.rpartition('/')[2]}"]
+
+
+async def test_a_draft_that_was_drafted_again_links_to_its_successor_and_ticks_nobody_else(own_province):
+    client = own_province.client
+    await appoint_reviewer(own_province, HEAD, STANDING_BODY)
+    await list_bodies(own_province, STANDING_BODY)
+    *case_ids, unrelated_id = await nominate(client, "Hà Văn An", "Hà Văn Bình", "Lý Thị Khác")
+    old_path = await draft(client, case_ids)
+    await act_as(client, HEAD, f"{old_path}/return", reason="Thiếu căn cứ pháp lý")
+    await wait_for_stage(client, case_ids, "awaiting_decision")
+
+    form_url = f"/decisions/new?sent_back={old_path.rpartition('/')[2]}"
+    assert form_url in (await open_as(client, STANDING_BODY, old_path)).links
+    form = (await open_page(client, form_url)).form("draft")
+    assert sorted(form.untouched["nomination_id"]) == sorted(case_ids)
+    review = await open_review(client, form, {})
+    assert "Gửi soát xét" in review.words  # "Send for review"
+    new_page = await confirm(client, form, {})
+    assert "Đã gửi đến Sở Nội vụ" in new_page.words  # "Sent to"
+    await wait_for_stage(client, case_ids, "in_signing")
+    new_id = (await own_province.office.read(f"/nominations/{case_ids[0]}"))["decision_id"]
+
+    for url in (old_path, form_url):
+        page = await open_as(client, STANDING_BODY, url)
+        assert f"/decisions/{new_id}" in page.links
+        assert form_url not in page.links
+        assert "draft" not in page.acts
+    stale_page = await open_page(
+        client, "/decisions/new", {"award_id": form.value("award_id"), "nomination_id": case_ids}
+    )
+    assert stale_page.form("draft").fields["nomination_id"] == [unrelated_id]
+    assert not stale_page.form("draft").untouched.get("nomination_id")
+
+    assert "Thiếu căn cứ pháp lý" in (await open_as(client, HEAD, f"/decisions/{new_id}")).words
+
+
+async def test_whoever_has_had_a_draft_is_notified_and_warned_of_the_names_that_left_it(own_province):
+    client = own_province.client
+    await appoint_reviewer(own_province, HEAD, STANDING_BODY)
+    await list_bodies(own_province, STANDING_BODY)
+    case_ids = await nominate(client, "Hà Văn An", "Hà Văn Bình", "Hà Văn Cường")
+    path = await draft(client, case_ids, title="Tặng Bằng khen cho 03 cá nhân")
+    await draft(client, await nominate(client, "Lý Thị Khác"))
+
+    await act_as(client, UNIT, f"/nominations/{case_ids[1]}/withdrawal", reason="Đã chuyển công tác")
+    for url in (path, "/decisions/clearances"):
+        assert "Không còn trong dự thảo này: Hà Văn Bình." in (await open_as(client, HEAD, url)).words
+    assert await list_own(client, SIGNER, "/notices", path) == []
+    await act_as(client, HEAD, f"{path}/clearances")
+    await act_as(client, STANDING_BODY, f"/nominations/{case_ids[2]}/holds", cause="complaint", reason="Có đơn tố cáo")
+
+    for login, names in ((HEAD, ["Hà Văn Cường", "Hà Văn Bình"]), (SIGNER, ["Hà Văn Cường"])):
+        notices = await list_own(client, login, "/notices", path)
+        assert [notice["facts"]["name"] for notice in notices if notice["code"] == "name_left_draft"] == names
+    for url in (path, "/signing", "/signing/all"):
+        page = await open_as(client, SIGNER, url)
+        assert "Hà Văn Bình; Hà Văn Cường. Dự thảo còn 1 trong 3 tên" in page.words  # "1 of its 3 names"
+    briefing = await (await sign_in_client(client, SIGNER)).read(f"{path}/briefing")
+    assert "names_left" in [warning["code"] for warning in briefing["warnings"]]
+
+
+async def test_a_correction_that_is_sent_back_is_a_task_until_it_is_drafted_again(own_province):
+    client = own_province.client
+    grant_path, (case_id, _) = await grant(client, "Hà Văn Hung", "Lý Thị Khác")
+    body = CHANGE | {"names": {case_id: "Hà Văn Hưng"}, "corrections": {case_id: {"post": "Trưởng ban"}}}
+    old_id = await act_as(client, STANDING_BODY, f"{grant_path}/corrections", **body)
+    old_path = f"/decisions/{old_id}"
+    assert "Hà Văn Hưng, Trưởng ban" in (await open_as(client, SIGNER, "/signing/all")).words
+
+    await act_as(client, SIGNER, f"{old_path}/sending-back", reason="Kèm bản sao căn cước")
+    (task,) = await list_own(client, STANDING_BODY, "/tasks", old_path)
+    assert (task["act"], task["href"]) == ("correct", f"/api/v1{grant_path}/corrections")
+
+    form_url = f"{grant_path}/corrections?sent_back={old_id}"
+    assert form_url in (await open_as(client, STANDING_BODY, old_path)).links
+    new_page = await confirm(client, (await open_page(client, form_url)).form("correct_decision"), {})
+    for words in ("Hà Văn Hưng, Trưởng ban", CHANGE["title"], CHANGE["reason"], "Kèm bản sao căn cước"):
+        assert words in new_page.words
+
+    assert await list_own(client, STANDING_BODY, "/tasks", old_path) == []
+    old_page = await open_as(client, STANDING_BODY, old_path)
+    assert "Đã dự thảo lại" in old_page.words  # "Drafted again"
+    assert form_url not in old_page.links
+    assert "abandon_draft" not in old_page.acts
+
+
+async def test_a_cancellation_that_is_sent_back_can_be_drafted_again_or_given_up(own_province):
+    client = own_province.client
+    grant_path, (case_id, _) = await grant(client, "Hà Văn An", "Lý Thị Khác")
+    body = CHANGE | GROUND | {"nomination_ids": [case_id]}
+    path = f"/decisions/{await act_as(client, STANDING_BODY, f'{grant_path}/cancellations', **body)}"
+    await act_as(client, SIGNER, f"{path}/sending-back", reason="Chưa đủ căn cứ")
+    assert [task["act"] for task in await list_own(client, STANDING_BODY, "/tasks", path)] == ["cancel_award"]
+
+    page = await open_as(client, STANDING_BODY, path)
+    form = page.form("cancel_decision")
+    assert form.action == f"{grant_path}/cancellations"
+    assert (form.untouched["nomination_id"], form.untouched["ground"]) == ([case_id], [GROUND["ground"]])
+
+    assert (await submit_form(client, page.form("abandon_draft"), {"reason": "Không hủy nữa"})).status_code == 303
+    assert await list_own(client, STANDING_BODY, "/tasks", path) == []
+    office = await sign_in_client(client, STANDING_BODY)
+    assert read_problem(await office.post_act(f"{path}/abandonment", {"reason": "Lần hai"}))[1] == "not_called_for"
+
+
+async def test_an_empty_amendment_says_what_is_missing_and_a_cancelled_award_is_not_offered(own_province):
+    client = own_province.client
+    grant_path, case_ids = await grant(client, "Hà Văn An", "Lý Thị Khác")
+    form = (await open_as(client, STANDING_BODY, grant_path)).form("cancel_decision")
+    refusal = await submit_form(client, form, CHANGE | GROUND | {"nomination_id": []})
+    assert "Hãy chọn ít nhất một tên" in read_page(refusal.text).words  # "Choose at least one name"
+    office = await sign_in_client(client, STANDING_BODY)
+    refusal = await office.post_act(f"{grant_path}/corrections", CHANGE)
+    assert "Nothing was changed" in refusal.json()["detail"]
+
+    async def cancel(case_id):
+        body = CHANGE | GROUND | {"nomination_ids": [case_id]}
+        path = f"/decisions/{await act_as(client, STANDING_BODY, f'{grant_path}/cancellations', **body)}"
+        await act_as(client, SIGNER, f"{path}/signature", secret=SECRET)
+        await act_as(client, "van-thu", f"{path}/issue", secret=SECRET)
+        return await open_as(client, STANDING_BODY, grant_path)
+
+    assert (await cancel(case_ids[0])).form("cancel_decision").fields["nomination_id"] == [case_ids[1]]
+    page = await cancel(case_ids[1])
+    assert "cancel_decision" not in page.acts
+    assert f"{grant_path}/corrections" not in page.links
