@@ -178,6 +178,8 @@ async def set_up(province: Province) -> None:
         await province.join((await province.read(ADMINISTRATOR, f"/people/{login}/link"))["address"])
     await enter(f"/provinces/{PROVINCE}/council", founding_decision="12/QĐ-UBND", chair=MEMBERS[0])
     await province.post_act_ok(CHAIRMAN, "/assignments", {"signer_id": SIGNER})
+    first_number = {"symbol": "QĐ-UBND", "number": 1, "reason": "Sổ đăng ký"}
+    await province.post_act_ok(CLERK, f"/provinces/{PROVINCE}/numbers", first_number)
 
 
 async def enter_certificates(province: Province, root: Authority, issuer: Authority) -> dict[str, IssuedCertificate]:
