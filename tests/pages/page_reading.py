@@ -28,6 +28,11 @@ class Control:
     def value(self) -> str:
         return self.attributes.get("value", self.options[0] if self.options else "")
 
+    @property
+    def is_sent(self) -> bool:
+        """Whether a browser sends its value if nobody touches it."""
+        return self.type not in {"checkbox", "radio"} or "checked" in self.attributes
+
 
 @dataclass
 class FormRead:
@@ -67,11 +72,15 @@ class PageRead:
     """The texts of all h1."""
     ids: list[str] = field(default_factory=list)
     links: list[str] = field(default_factory=list)
+    current_links: list[str] = field(default_factory=list)
+    """The links that are marked as leading to this page: its tab, and its entry in the menu."""
     forms: list[FormRead] = field(default_factory=list)
     labelled: set[str] = field(default_factory=set)
     """Ids that a label names."""
     unlabelled: list[str] = field(default_factory=list)
     """Visible fields that nothing names."""
+    scripted_buttons: list[str] = field(default_factory=list)
+    """What the buttons that JavaScript handles do, such as ``print``."""
     text: str = ""
 
     @property
@@ -180,8 +189,12 @@ class _Reader(HTMLParser):
             self.page.ids.append(attributes["id"])
         if tag == "a" and "href" in attributes:  # not one inside a drawn paper
             self.page.links.append(attributes["href"])
+            if attributes.get("aria-current") == "page":
+                self.page.current_links.append(attributes["href"])
         if tag == "label" and "for" in attributes:
             self.page.labelled.add(attributes["for"])
+        if tag == "button" and "data-does" in attributes:
+            self.page.scripted_buttons.append(attributes["data-does"])
         if tag == "h1":
             self.page.headings.append("")
         self._part_of_form(tag, attributes)

@@ -56,7 +56,8 @@ async def prefill_score_sheet_from_file(round_id: str, unit_id: str, ctx: Signed
 def _render_uploaded_sheet(ctx: PageContext, round_id: str, unit_id: str, form: Form) -> Response:
     sheet_file = NO_SHEET_FILE
     try:
-        form.check_csrf_and_text_limits(ctx.csrf)
+        form.check_csrf(ctx.csrf)
+        form.check_text_limits()
         upload = form.require_uploaded_file("file")
         sheet = web_files.build_self_score_sheet(ctx.container.case_queries, ctx.get_visible_round(round_id), unit_id)
         sheet_file = ParsedSheetFile(score_sheet_reading.parse_score_sheet_file(upload.file, sheet))

@@ -82,16 +82,16 @@ def test_an_invalid_time_is_reported(typed):
 
 
 def test_a_form_without_the_sessions_csrf_token_is_refused():
-    build_form(csrf="abc").check_csrf_and_text_limits("abc")
+    build_form(csrf="abc").check_csrf("abc")
     for wrong in ("", "abd", "abcd"):
         with pytest.raises(FormError):
-            build_form(csrf=wrong).check_csrf_and_text_limits("abc")
+            build_form(csrf=wrong).check_csrf("abc")
 
 
 def test_an_unprintable_character_is_refused_and_located():
     form = build_form(csrf="abc", reason="Chậm\0 một báo cáo\r\n\tvà hai")
     with pytest.raises(FormError) as error:
-        form.check_csrf_and_text_limits("abc")
+        form.check_text_limits()
     assert error.value.code == "text_unprintable"
     assert form.get_text("reason") == "Chậm� một báo cáo\r\n\tvà hai"
     assert form.get_all_values("reason") == ("Chậm� một báo cáo\r\n\tvà hai",)
@@ -193,7 +193,7 @@ SENT = {
 def test_a_form_gives_nothing_that_api_clients_may_not_send(reader, typed):
     sent = build_form(csrf="abc", said=typed)
     try:
-        sent.check_csrf_and_text_limits("abc")
+        sent.check_text_limits()
         value = getattr(sent, reader)("said")
     except FormError:
         return

@@ -38,6 +38,7 @@ class Action:
     """A button of a form on the page at ``url``."""
 
     url: str
+    page: PageRead
     form: FormRead
     button: Control
 
@@ -75,7 +76,7 @@ def list_actions(url: str, page: PageRead) -> Iterator[Action]:
         main = [button for button in own_buttons if "main" in button.attributes.get("class", "").split()]
         without_main = [button for button in own_buttons if button.name != "review"] or own_buttons
         elsewhere = [button for button in buttons if "formaction" in button.attributes and button.name != "review"]
-        yield from (Action(url, form, button) for button in (*(main or without_main)[:1], *elsewhere))
+        yield from (Action(url, page, form, button) for button in (*(main or without_main)[:1], *elsewhere))
 
 
 async def complete(browser: httpx.AsyncClient, action: Action) -> tuple[str, Entered]:
@@ -86,8 +87,7 @@ async def complete(browser: httpx.AsyncClient, action: Action) -> tuple[str, Ent
         filled = fill_in(action, answered)
         entered += filled.entered
         answered |= {control.name for control in action.form.controls if control.type != "hidden"}
-        sends_files = action.form.attributes.get("enctype") == "multipart/form-data"
-        answer = await browser.post(action.target, data=filled.data, files=filled.files if sends_files else None)
+        answer = await send(browser, action, filled)
         if answer.status_code == 303:
             return answer.headers["location"], entered
         offered = list_actions(action.target, read_page(answer.text)) if answer.status_code == 200 else ()
@@ -99,6 +99,11 @@ async def complete(browser: httpx.AsyncClient, action: Action) -> tuple[str, Ent
     raise NotCompleted(
         f"got {answer.status_code}: {' '.join(re.sub('<.*?>', ' ', refusal[1]).split()) if refusal else ''}"
     )
+
+
+async def send(browser: httpx.AsyncClient, action: Action, filled: Filled) -> httpx.Response:
+    sends_files = action.form.attributes.get("enctype") == "multipart/form-data"
+    return await browser.post(action.target, data=filled.data, files=filled.files if sends_files else None)
 
 
 async def complete_form(browser: httpx.AsyncClient, url: str, name: str) -> tuple[str, Entered]:
@@ -125,11 +130,7 @@ def fill_in(action: Action, answered: frozenset[str] | set[str] = frozenset()) -
                 filled.files.append((name, ("giay-to.pdf", content)))
                 filled.entered.append((name, sha256(content).hexdigest()))
             continue
-        shown = [
-            control.value
-            for control in controls
-            if type_ not in {"checkbox", "radio"} or "checked" in control.attributes
-        ]
+        shown = [control.value for control in controls if control.is_sent]
         values = shown if answer is KEEP else _enter(answer, controls, shown, position)
         filled.data.setdefault(name, []).extend(values)
         if type_ != "password" and len(_list_options(controls) if type_ == "select" else ()) != 1:

@@ -98,3 +98,28 @@ NOT_TRIED = {
     "check_log",  # Temporal's schedules
 }
 """The names or routes of the forms that the walk leaves out. Other tests complete their routes."""
+
+NOT_REFUSED = {
+    *("/language", "/sign-out", "/sign-in", "/sign-in/key", "/prove", "/join/{code}"),  # secrets, or no session
+    *("/verify", "/history/check", "/demo/tours/{bloc_id}", "/signing/{batch_id}/stop"),  # only a file or a button
+    *("/account/keys/{key_id}/end", "/account/sessions", "/account/tokens/{token_id}/end"),  # only a button
+    *("/links/{link_id}/drop", "/people/invitations/renewal", "/subjects/{subject_id}/staying"),  # only a button
+    *("/rounds/{round_id}/score-table/rows", "/rounds/{round_id}/criteria", "/signing/all"),  # they lead to a form
+    *("/rounds/{round_id}/score-table/sum", "/rounds/{round_id}/scores/sum", "/rounds/{round_id}/sheets/{unit_id}/sum"),
+    "/links",  # it is in the menu, and the browser checks its one field
+}
+"""The routes that have no typed values to show again."""
+
+REFUSED_ELSEWHERE = {
+    *("/decisions/clearances", "/history-imports", "/history-imports/{import_id}/undo", "/units/kinds"),
+    *("/nominations/{nomination_id}/officer", "/provinces/acts/found_province"),
+    *(f"/subjects/{{subject_id}}/{act}" for act in ("details", "joining", "leaving", "parting", "unit")),
+    "/subscriptions/{subscription_id}/acts/end_subscription",
+}
+"""The routes to which the walk does not come. Other tests call `assert_kept_on_refusal` for their forms."""
+
+DEPENDENT_CHOICES = {
+    "propose ground_id",  # another kind of nominee has other grounds
+    "adopt_score_table *:7",  # a row without a name is dropped
+}
+"""The fields that rightly change if the form's other choices do, each after its form's name."""

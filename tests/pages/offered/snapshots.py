@@ -11,6 +11,7 @@ import httpx
 
 from suyton.adapters.persistence.database import Database
 from tests.pages.offered.actions import Entered, complete_form
+from tests.pages.offered.refusals import assert_kept_on_refusal
 
 SCRATCH_TABLES = {"form_drafts", "documents_handed_in"}
 """They hold a form's values and files even if its act drops them."""
@@ -56,7 +57,8 @@ class Snapshot:
 
 
 async def complete_and_find_stored(browser: httpx.AsyncClient, database: Database, url: str, name: str) -> None:
-    """Complete a page's form, and assert that the database has gained each value that was entered."""
+    """Have a page's form refused and then complete it; assert that the page, and then the database, has each value."""
+    await assert_kept_on_refusal(browser, url, name)
     with closing(Snapshot(database)) as before:
         _, entered = await complete_form(browser, url, name)
         with closing(Snapshot(database)) as after:

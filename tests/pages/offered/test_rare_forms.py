@@ -18,11 +18,12 @@ from tests.api.callers import sign_in_client
 from tests.factories.populated import LEADER_LOGIN, ROUND_WITH_TABLE, UNIT_WITH_FILLED_SHEET, UNIT_WITHOUT_SHEET
 from tests.pages.admin.new_person import NEW_PERSON
 from tests.pages.offered.actions import complete_form
+from tests.pages.offered.refusals import assert_kept_on_refusal
 from tests.pages.offered.snapshots import complete_and_find_stored
 from tests.pages.page_checks import IN_APPRAISAL
 from tests.pages.page_reading import fetch_csrf_token, open_page, read_page
 from tests.pages.signing_in import open_as, sign_in
-from tests.support.in_process import open_http_client
+from tests.support.in_process import build_app, open_http_client
 from tests.support.papers.plain_papers import build_plain_pdf
 
 pytestmark = pytest.mark.slow
@@ -168,3 +169,13 @@ async def test_a_downloaded_sheet_is_read_back_into_its_form(visitor):
         sheet_page.form("submit_self_sheet").value("points:I.1") for sheet_page in (read_page(answer.text), page)
     )
     assert read == shown != ""
+
+
+async def test_the_form_that_founds_a_province_keeps_its_values(sqlite_database, tmp_path):
+    now = datetime.now(UTC)
+    link = sqlite_database.credentials.get_or_create_first_admin_link(now)
+    password = "con mèo ngủ trên mái nhà"
+    sqlite_database.credentials.set_password_by_link(link.code, password, now)
+    async with open_http_client(await build_app(sqlite_database, tmp_path)) as browser:
+        await browser.post("/sign-in", data={"login": "quan-tri", "password": password})
+        await assert_kept_on_refusal(browser, "/tasks", "found_province")
