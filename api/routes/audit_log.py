@@ -51,7 +51,7 @@ def build_audit_filter(
         bloc_id=bloc_id,
         award_id=award_id,
         stage=stage,
-        account_id=account_id,
+        person_id=account_id,
         tag=tag,
         since=since,
         before=before,
@@ -67,8 +67,8 @@ def search_audit_log(
 ) -> Listed[SealedEntry]:
     """Search the audit log: newest first, or in order for a single chain.
 
-    `account_id` finds the entries that a person made. `signer_id` finds one entry for each decision that a person
-    signed, whoever entered the signature, and omits entries that were corrected or annulled. In such an entry,
-    `signature` names the signer.
+    `account_id` finds the entries that a person made, or that a substitute made in their place. `signer_id` finds
+    one entry for each decision that a person signed, whoever entered the signature, and omits entries that were
+    corrected or annulled. In such an entry, `signature` names the signer.
     """
     return Listed.from_page(queries.list_audit_entries(filters, page.cursor, page.limit))

@@ -44,7 +44,10 @@ def get_month_range(year: int, month: int, month_count: int = 1) -> DateRange:
 
 
 _YEAR = r"(?: (?:(?:nam|of|in) )?(?:19|20)\d\d)?"
-_MONTHS = "january february march april may june july august september october november december"
+MONTH_NAMES = (
+    *("january", "february", "march", "april", "may", "june"),
+    *("july", "august", "september", "october", "november", "december"),
+)
 # What makes a week, month, quarter or year the present or the previous one. “3 tháng trước” is neither.
 _AFTER_NOUN = "(?:nay|truoc|vua qua|vua roi)"
 _BEFORE_NOUN = "(?:this|current|last|previous)"
@@ -61,7 +64,7 @@ _PERIOD_PATTERNS = {
     "begun": r"(?<=\btu )dau (?:nam|quy|thang|tuan)(?! (?:19|20)\d\d)"
     r"|(?<=\bsince )(?:the )?(?:beginning|start) of (?:the|this) (?:year|quarter|month|week)",
     "month": rf"thang (?:1[0-2]|0?[1-9])\b{_YEAR}"
-    rf"|(?:(?<=\bin )|(?<=\bsince )|(?<=\buntil )|(?!may(?! \d{{4}})))(?:{_MONTHS.replace(' ', '|')}){_YEAR}",
+    rf"|(?:(?<=\bin )|(?<=\bsince )|(?<=\buntil )|(?!may(?! \d{{4}})))(?:{'|'.join(MONTH_NAMES)}){_YEAR}",
     "quarter": rf"(?:quy|quarter) (?:[1-4]|iv|i{{1,3}})\b{_YEAR}|q[1-4]{_YEAR}",
 }
 _ANY_PERIOD = re.compile("|".join(rf"(?P<{kind}>\b(?:{pattern})\b)" for kind, pattern in _PERIOD_PATTERNS.items()))
@@ -116,7 +119,7 @@ def _parse_period_to_date(text: str, today: date, year: int) -> DateRange:
 
 def _parse_named_month(text: str, today: date, year: int) -> DateRange:
     words = text.split()
-    month = int(words[1]) if words[0] == "thang" else _MONTHS.split().index(words[0]) + 1
+    month = int(words[1]) if words[0] == "thang" else MONTH_NAMES.index(words[0]) + 1
     return get_month_range(year or today.year - (month > today.month), month)
 
 

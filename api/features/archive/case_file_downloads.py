@@ -203,7 +203,10 @@ def _list_minutes(container: Container, case: Nomination) -> Iterator[tuple[str,
 
 
 def _format_entry_author(container: Container, audit_entry: SealedEntry) -> str:
-    return format_entry_actor(container.wording, "vi", audit_entry) or audit_entry.entry.account_name
+    author = format_entry_actor(container.wording, "vi", audit_entry) or audit_entry.entry.account_name
+    if audit_entry.is_altered:
+        return f"{author} ({container.wording.format_message('vi', 'page.history.broken')})"
+    return author
 
 
 _EXTENSION_BY_MEDIA_TYPE = {media_type: ending for ending, media_type in MEDIA_TYPES.items()}

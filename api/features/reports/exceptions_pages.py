@@ -103,13 +103,14 @@ def _build_export_rows(
     for page in iterate_pages(partial(exceptions.load_page, _parse_kind(ctx), limit=EXPORT_BATCH_SIZE)):
         for row in _build_rows(ctx, page):
             exception = row.exception
+            warnings = [ctx.say("page.history.broken")] if exception.entry and exception.entry.is_altered else []
             yield (
                 format_export_time(ctx, exception.at, file_kind),
                 ctx.get_label("exception", exception.kind),
                 row.title,
                 row.event_label,
                 row.author,
-                "; ".join(row.details),
+                "; ".join((*warnings, *row.details)),
                 ctx.translate_stored_reason(exception.reason),
                 row.undone_text,
                 exception.entry.sequence if exception.entry else "",

@@ -13,7 +13,7 @@ from api.schemas.rule_packs import AwardShown
 from api.web.route_classes import SnapshotRoute
 from suyton.adapters.rules.province_rules import describe_own_rule
 from suyton.adapters.rules.rule_packs import load_legal_procedures
-from suyton.domain.audit import Entry
+from suyton.domain.audit import SealedEntry
 from suyton.domain.roles_and_permissions import Role
 from suyton.domain.rules.leniency import list_leniencies
 from suyton.domain.rules.pack_display import Edition, Origin, Stated, find_edition_in_force, list_edition_differences
@@ -55,9 +55,9 @@ def list_rule_packs(ctx: SignedIn) -> Response:
     )
 
 
-def _list_recent_rule_changes(ctx: PageContext) -> list[Entry]:
+def _list_recent_rule_changes(ctx: PageContext) -> list[SealedEntry]:
     sealed_entries = ctx.container.case_queries.list_chain_entries(f"province:{ctx.province_id}")
-    changes = [sealed_entry.entry for sealed_entry in sealed_entries if sealed_entry.entry.facts.get("edition")]
+    changes = [sealed_entry for sealed_entry in sealed_entries if sealed_entry.entry.facts.get("edition")]
     return changes[-RECENT_CHANGES_SHOWN:]
 
 

@@ -1,6 +1,6 @@
 """The audit log page. Its filters are query parameters, which a search can set."""
 
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from functools import partial
 from urllib.parse import quote
 
@@ -36,7 +36,7 @@ from api.services.visibility import may_see_service_health
 from api.web.route_classes import SnapshotRoute
 from suyton.adapters.persistence.paging import iterate_pages
 from suyton.adapters.spreadsheets.cells import Value
-from suyton.domain.audit import SealedEntry, compute_entry_hash, personal_data_matches_hash
+from suyton.domain.audit import SealedEntry
 from suyton.domain.errors import TemporalUnavailable
 from workflows.namespace_setup import start_verification_now
 
@@ -81,12 +81,11 @@ def _render_audit_entries(ctx: PageContext, cursor: str) -> Response:
     if who_acted:
         shown_entries += who_acted.entries
 
-    broken_hashes = {entry.hash for entry in page.items if not has_valid_entry_hash(entry)}
-    folds_votes = not (filters.tag or filters.tags or filters.account_id or filters.person_name)
+    folds_votes = not (filters.tag or filters.tags or filters.person_id or filters.person_name)
     return ctx.render_page(
         "history.html",
         page=page,
-        rows=_group_votes_by_ballot(page.items, broken_hashes) if folds_votes else [[entry] for entry in page.items],
+        rows=_group_votes_by_ballot(page.items) if folds_votes else [[entry] for entry in page.items],
         who_acted=who_acted,
         case_answers=cases_answer,
         params=params,
@@ -98,19 +97,17 @@ def _render_audit_entries(ctx: PageContext, cursor: str) -> Response:
         next_page_url=ctx.build_url_with_params(cursor=page.next_cursor) if page.next_cursor else "",
         case_titles=CaseTitles(ctx, ctx.visibility, {sealed_entry.entry.chain for sealed_entry in shown_entries}),
         undo_links=ctx.container.database.exceptions.find_undo_links(shown_entries),
-        broken_hashes=broken_hashes,
+        altered_count=sum(sealed_entry.is_altered for sealed_entry in page.items),
         options_by_filter=map_filter_choices(ctx),
         labels_by_filter=describe_filters(ctx, params),
     )
 
 
-def _group_votes_by_ballot(
-    entries: Sequence[SealedEntry], broken_hashes: Collection[str]
-) -> list[Sequence[SealedEntry]]:
+def _group_votes_by_ballot(entries: Sequence[SealedEntry]) -> list[Sequence[SealedEntry]]:
     """Group a page's entries into rows: one for the intact votes of each ballot, and one for each other entry."""
 
     def get_row_key(sealed_entry: SealedEntry) -> str:
-        is_intact_vote = sealed_entry.entry.tag == VOTE_TAG and sealed_entry.hash not in broken_hashes
+        is_intact_vote = sealed_entry.entry.tag == VOTE_TAG and not sealed_entry.is_altered
         return sealed_entry.entry.chain if is_intact_vote else sealed_entry.hash
 
     return list(group_by(entries, get_row_key).values())
@@ -146,7 +143,7 @@ async def start_log_check(ctx: SignedIn, form: Form) -> str:
     return last_check.id if last_check else ""
 
 
-EXPORT_COLUMNS = ("at", "who", "what", "about", "behalf", "reason", "in_book", "undo")
+EXPORT_COLUMNS = ("at", "who", "what", "about", "behalf", "reason", "in_book", "undo", "altered")
 
 
 @router.get("/history.{kind}")
@@ -169,7 +166,7 @@ def _build_audit_export_rows(ctx: PageContext, kind: FileKind) -> Iterator[tuple
             undo_link = undo_links.get_link(sealed_entry)
             yield (
                 format_export_time(ctx, entry.at, kind),
-                ctx.actors.format_name(sealed_entry),
+                ctx.actors.format_name_and_delegation(sealed_entry),
                 ctx.get_label("tag", entry.tag),
                 titles.format_case_title(entry.chain),
                 ctx.actors.format_represented_party(sealed_entry),
@@ -178,20 +175,8 @@ def _build_audit_export_rows(ctx: PageContext, kind: FileKind) -> Iterator[tuple
                 "; ".join(
                     filter(None, (ctx.format_undone_act(undo_link.undoes), ctx.format_undone_by(undo_link.undone_by)))
                 ),
+                ctx.say("page.history.broken") if sealed_entry.is_altered else "",
             )
 
 
 EXPORT_BATCH_SIZE = 1000
-
-
-def has_valid_entry_hash(audit_entry: SealedEntry) -> bool:
-    """Verify the hash of as much of the audit entry as the user may see.
-
-    An outline is a redacted entry, and `told_sum` is the hash of its personal data.
-    """
-    if audit_entry.is_outline and not (audit_entry.entry.told_sum and audit_entry.entry.key):
-        return True  # the hash covers a part that this user does not see
-    is_hash_valid = (
-        compute_entry_hash(audit_entry.previous_hash, audit_entry.sequence, audit_entry.entry) == audit_entry.hash
-    )
-    return is_hash_valid and (audit_entry.is_outline or personal_data_matches_hash(audit_entry.entry))

@@ -74,6 +74,9 @@ def resolve_search(ctx: PageContext, text: str) -> ResolvedSearch | DeclinedSear
     """
     search = _parse_search_text(ctx, text)
     terms = _replace_number_with_decision(ctx, search.values)
+    if terms.keys() >= {"person", "year"} and "period" not in terms and not search.names_award_year:
+        year = terms.pop("year")  # a person's acts of a year also concern the awards of other years
+        terms["period"] = f"{year}-01-01/{year}-12-31"
 
     # The field of each word, from the negation to the end of the search.
     trailing_fields = [] if _asks_why_of_case(terms) else search.list_fields_after(NEGATION)

@@ -76,12 +76,14 @@ def _identify_performer(ctx: PageContext, action: str, audit_entry: SealedEntry)
     signature = audit_entry.signature
     if entry.tag in COLLECTIVE_RESULT_TAGS:
         return ActionPerformer(account_id="", name="", result_tag=entry.tag)
+
+    delegation = ctx.actors.describe_delegation(audit_entry)
     if signature and not causing_act and action not in {*SIGNING_ACTIONS, "approved"}:
-        return ActionPerformer(
-            entry.account_id, entry.account_name, ctx.name_lookup.get_role_scope_name(entry.role, entry.scope_id)
-        )
+        scope_name = ctx.name_lookup.get_role_scope_name(entry.role, entry.scope_id)
+        return ActionPerformer(entry.account_id, ", ".join((entry.account_name, *delegation)), scope_name)
     if signature:
         chairman_name = ctx.name_lookup.names_by_account_id.get(signature.on_behalf_of, "")
         return ActionPerformer(signature.account_id, signature.name, chairman_name)
     name = causing_act.name if causing_act and causing_act.name else ctx.actors.format_name(audit_entry)
-    return ActionPerformer((causing_act or entry).account_id, name, ctx.actors.format_represented_party(audit_entry))
+    represented_party = ctx.actors.format_represented_party(audit_entry)
+    return ActionPerformer((causing_act or entry).account_id, ", ".join((name, *delegation)), represented_party)

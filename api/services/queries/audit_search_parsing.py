@@ -13,7 +13,7 @@ from itertools import groupby
 from operator import attrgetter
 from typing import NamedTuple
 
-from api.services.date_range_parsing import Period, encode_date_range_token, find_periods, get_month_range
+from api.services.date_range_parsing import MONTH_NAMES, Period, encode_date_range_token, find_periods, get_month_range
 
 Names = Iterable[tuple[str, str]]
 """Pairs of id and name. An id with several names occurs several times."""
@@ -36,6 +36,12 @@ class ParsedSearch:
         """List the runs of words that belong to these fields."""
         runs = groupby(self.words, key=lambda word_and_field: word_and_field[1] in fields)
         return tuple(" ".join(word for word, _ in run) for is_wanted, run in runs if is_wanted)
+
+    @property
+    def names_award_year(self) -> bool:
+        """Whether the year is expressly called the award's, as in “năm xét 2026”."""
+        year_words = split_into_words(" ".join(self.list_phrases(("year",))))
+        return bool(_find_phrase_before(year_words, len(year_words) - 1, _AWARD_YEAR_NOUNS))
 
     def list_fields_after(self, field: str) -> list[str]:
         """List the field of each word from the first word of ``field`` on."""
@@ -78,7 +84,7 @@ def parse_search(
     longer or the earlier one counts.
     """
     decision_number, remaining_text = split_off_decision_number(text)
-    remaining_text, typed_dates_by_token = _replace_dates_with_tokens(remaining_text)
+    remaining_text, typed_dates_by_token = _replace_dates_with_tokens(remaining_text, today)
     typed_words = [
         typed_dates_by_token.get(token, token) for token in _WORD.findall(unicodedata.normalize("NFC", remaining_text))
     ]
@@ -184,9 +190,26 @@ def _count_matching_leading_words(words: tuple[QuestionWord, ...], name_words: t
     return min(len(words), len(name_words))
 
 
-_DAY = re.compile(r"\b(?:(\d{1,2})[/.-])?(\d{1,2})[/.-]((?:19|20)\d\d)\b")
+_YEAR_PART = r"(?P<year>(?:19|20)\d\d)"
+_MONTH_ABBREVIATIONS = [name[:3] for name in MONTH_NAMES]
+_MONTH_NAME_PART = rf"(?P<month>{'|'.join((*MONTH_NAMES, *_MONTH_ABBREVIATIONS, 'sept'))})"
+_DATE_FORMATS = (
+    rf"{_YEAR_PART}-(?P<month>\d\d)-(?P<day>\d\d)",  # 2026-12-17
+    rf"(?:(?P<day>\d\d?)[/.-])?(?P<month>\d\d?)[/.-]{_YEAR_PART}",  # 17/12/2026, or the month 12/2026
+    rf"(?<!/)(?P<day>\d\d)/(?P<month>\d\d)(?!/)(?: n[aă]m {_YEAR_PART})?",  # 17/12
+    rf"(?P<day>\d\d?) {_MONTH_NAME_PART}(?: {_YEAR_PART})?",  # 17 Dec 2026
+    rf"(?<=ng[aà]y )(?P<day>\d\d?) th[aá]ng (?P<month>\d\d?)(?: n[aă]m {_YEAR_PART})?",  # as papers print it
+)
+_WEEKDAY = r"(?:mon|tues|wednes|thurs|fri|satur|sun)day|thứ (?:hai|ba|tư|năm|sáu|bảy)|chủ nhật"
+_DATES = [
+    re.compile(rf"\b(?:\d\d:\d\d )?(?:(?:{_WEEKDAY}),? )?{date_format}\b(?:, \d\d:\d\d)?", re.IGNORECASE)
+    for date_format in _DATE_FORMATS
+]
+"""Dates as pages print them. A weekday and a time beside one belong to it, and it means the whole day."""
+_DASH_BETWEEN_DATES = re.compile(r"(?<=d\d{8}) +- +(?=d\d{8})")
 _YEAR = re.compile(r"\b(?:19|20)\d\d\b")
-_TIME_NOUNS = ("award year", "year", "năm xét", "năm", "tháng", "ngày")
+_AWARD_YEAR_NOUNS = ("award year", "năm xét")
+_TIME_NOUNS = (*_AWARD_YEAR_NOUNS, "year", "năm", "tháng", "ngày")
 """These belong to the year or date that follows them. Alone, as in “by month”, they are unknown."""
 _FROM = ("kể từ", "từ", "since", "from")
 _TO = ("đến hết", "đến", "until", "to")
@@ -195,22 +218,36 @@ _AFTER = ("sau", "after")
 _TO_NOW = split_into_words("đến nay")
 
 
-def _replace_dates_with_tokens(text: str) -> tuple[str, dict[str, str]]:
+def _replace_dates_with_tokens(text: str, today: date) -> tuple[str, dict[str, str]]:
     """Replace dates (17/12/2026) and months (12/2026) with single words; also return each as it was typed."""
     typed_dates_by_token: dict[str, str] = {}
+    search_year = extract_first_year(text)
 
     def replace_date(match: re.Match[str]) -> str:
-        day, month, year = match.groups()
         try:
-            first_day = date(int(year), int(month), int(day or 1))
-            last_day = first_day if day else get_month_range(first_day.year, first_day.month)[1]
-            token = encode_date_range_token(first_day, last_day)
+            token = encode_date_range_token(*_read_date(match, today, search_year))
         except ValueError:
-            token = f"invalid{match.start()}"
+            token = f"invalid{len(typed_dates_by_token)}"
         typed_dates_by_token[token] = match[0]
         return f" {token} "
 
-    return _DAY.sub(replace_date, text), typed_dates_by_token
+    for date_pattern in _DATES:
+        text = date_pattern.sub(replace_date, text)
+    return _DASH_BETWEEN_DATES.sub(" to ", text), typed_dates_by_token
+
+
+def _read_date(match: re.Match[str], today: date, search_year: int) -> tuple[date, date]:
+    """Return the first and last day of a date or month; raise ValueError if there is none such.
+
+    A date without a year is in the year that the search names elsewhere, or else is the latest such day.
+    """
+    month_text = match["month"].casefold()
+    month = int(month_text) if month_text.isdecimal() else _MONTH_ABBREVIATIONS.index(month_text[:3]) + 1
+    day = int(match["day"] or 1)
+    latest_year = today.year if (month, day) <= (today.month, today.day) else today.year - 1
+
+    first_day = date(int(match["year"] or search_year or latest_year), month, day)
+    return (first_day, first_day) if match["day"] else get_month_range(first_day.year, month)
 
 
 def _read_time(words: tuple[QuestionWord, ...], today: date) -> tuple[dict[str, str], dict[int, str]]:

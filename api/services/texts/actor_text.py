@@ -4,7 +4,7 @@ from dataclasses import dataclass
 
 from api.services.queries.display_names import DisplayNames
 from api.services.texts.finding_text import format_entry_actor
-from suyton.domain.audit import Cause, SealedEntry, SignatureStatus
+from suyton.domain.audit import SealedEntry, SignatureStatus
 from suyton.domain.roles_and_permissions import Role
 from suyton.domain.rules.award_rules import Station
 from suyton.wording import Language, Wording
@@ -31,17 +31,26 @@ class ActorFormatter:
             return self.wording.get_label(self.language, "role", entry.role)
         return ", ".join((entry.account_name or self._say("page.history.destroyed"), *extra_phrases))
 
-    def format_name_and_capacity(self, sealed_entry: SealedEntry) -> str:
-        """Format who did an act, whom they substituted for, and on behalf of which unit or body."""
-        entry = sealed_entry.entry
-        origin = sealed_entry.caused_by or sealed_entry.entry
-        absent_account_id = origin.in_place_of if isinstance(origin, Cause) else entry.author.in_place_of
+    def format_name_and_delegation(self, sealed_entry: SealedEntry) -> str:
+        """Format who did an act, and whom they substituted for."""
+        return self.format_name(sealed_entry, *self.describe_delegation(sealed_entry))
+
+    def describe_delegation(self, sealed_entry: SealedEntry) -> list[str]:
+        """List the phrases that say whose role the actor used: that of a subordinate unit, or of an absent person."""
+        author = sealed_entry.entry.author
+        absent_account_id = (sealed_entry.caused_by or author).in_place_of
 
         remarks = []
-        if parent_id := entry.author.inherited_from:
-            remarks.append(self._say("page.of_parent", parent=self.names.get_unit_name(parent_id)))
+        if author.inherited_from:
+            remarks.append(self._say("page.of_parent", parent=self.names.get_unit_name(author.inherited_from)))
         if absent_account_id:
-            remarks.append(self._say("page.in_place_of", name=self.names.names_by_account_id[absent_account_id]))
+            absent_name = self.names.names_by_account_id.get(absent_account_id, absent_account_id)
+            remarks.append(self._say("page.in_place_of", name=absent_name))
+        return remarks
+
+    def format_name_and_capacity(self, sealed_entry: SealedEntry) -> str:
+        """Format who did an act, whom they substituted for, and on behalf of which unit or body."""
+        remarks = self.describe_delegation(sealed_entry)
         is_entered_for_signer = sealed_entry.signature is not None and bool(sealed_entry.signature.entered_by)
         if not is_entered_for_signer and (party := self.format_represented_party(sealed_entry)):
             remarks.append(self._say("page.on_behalf_of", scope=party))

@@ -22,7 +22,7 @@ from suyton.adapters.persistence.queries.visibility import Visibility
 from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow, SittingRow
 from suyton.adapters.persistence.transactions import Transactions
-from suyton.domain.audit import Entry, SealedEntry
+from suyton.domain.audit import Entry, SealedEntry, matches_own_hash
 from suyton.domain.decision.recorded_signatures import SIGNATURE_TAGS, read_recorded_signature
 from suyton.domain.decision.redaction import redact_decision_entry
 from suyton.domain.nomination.history.entry_causes import (
@@ -126,12 +126,15 @@ def _build_entries_for_reader(
 def _redact_entries_for_reader(
     session: Session, visibility: Visibility, rows: Sequence[EntryRow]
 ) -> tuple[SealedEntry, ...]:
-    """Convert rows to audit entries, removing the details that this reader may not see."""
+    """Convert rows to audit entries, mark those that were altered, and remove what this reader may not see."""
     other_province_chains = _find_other_province_decisions(session, visibility, rows)
     hidden_verdict_chains = _find_verdicts_on_hidden_records(session, visibility, rows)
 
     def redact_entry(row: EntryRow) -> SealedEntry:
         sealed_entry = chained_entry_from_row(row)
+        if not matches_own_hash(sealed_entry):
+            sealed_entry = replace(sealed_entry, is_altered=True)
+
         if row.chain in other_province_chains:
             return redact_decision_entry(sealed_entry)
         is_provincial_reader = visibility.reads_everything or visibility.is_provincial_staff
