@@ -1,12 +1,14 @@
-"""Apply later corrections and cancellations to an issued decision."""
+"""Apply later corrections and cancellations to an issued decision, and derive its present state."""
 
 from collections import defaultdict
-from collections.abc import Iterable
-from dataclasses import replace
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass, replace
+from enum import StrEnum
 from functools import reduce
 
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.state import NO_CORRECTIONS, CorrectedDetails, Decision, DecisionKind, Recipient
+from suyton.domain.nomination.printed_recipient_line import RecipientLine
 from suyton.domain.rules.award_rules import SubjectKind
 
 
@@ -35,6 +37,136 @@ def apply_later_decisions(decision: Decision, later_decisions: Iterable[Decision
         decision,
         recipients=tuple(recipient for recipient in recipients if recipient.nomination_id not in cancelled_ids),
         total_vnd=decision.total_vnd - cancelled_vnd,
+    )
+
+
+class PaperValidity(StrEnum):
+    ISSUED = "issued"
+    CORRECTED = "corrected"
+    CANCELLED_IN_PART = "cancelled_in_part"
+    CANCELLED = "cancelled"
+
+
+@dataclass(frozen=True)
+class ChangingDecision:
+    """A later decision that corrects or cancels a recipient's award."""
+
+    id: str
+    """Its id."""
+    kind: DecisionKind
+    """Whether it corrects or cancels."""
+    number: str
+    """Its number."""
+
+
+@dataclass(frozen=True)
+class ChangedRecipient:
+    """A recipient whose words were corrected, or whose award was cancelled."""
+
+    nomination_id: str
+    """The recipient's nomination."""
+    printed_name: str
+    """The name in this decision."""
+    name: str
+    """The name today."""
+    line: RecipientLine
+    """The words that name the recipient today."""
+    unit_name: str
+    """The proposing unit, as last corrected."""
+    merit: str
+    """The citation today; empty if this decision and the later ones quote none."""
+    is_cancelled: bool
+    """Whether a later decision has cancelled the award."""
+    changed_by: tuple[ChangingDecision, ...]
+    """The later decisions that concern this recipient, in the order of their issue."""
+
+
+@dataclass(frozen=True)
+class PresentState:
+    """What is true of a decision after its issued corrections and cancellations."""
+
+    validity: PaperValidity | None
+    """Whether later decisions have corrected or cancelled it; null if it is not issued."""
+    total_vnd: int
+    """Its total, less the prizes that were cancelled."""
+    cancels_in_part: bool
+    """Whether it is a cancellation that names only some of its decision's recipients."""
+    changed_recipients: tuple[ChangedRecipient, ...] = ()
+    """The recipients who are no longer as printed. Those of an issued correction have its own new words too."""
+
+    @property
+    def changed_recipients_by_id(self) -> dict[str, ChangedRecipient]:
+        return {recipient.nomination_id: recipient for recipient in self.changed_recipients}
+
+    @property
+    def renamed_recipients(self) -> list[ChangedRecipient]:
+        return [recipient for recipient in self.changed_recipients if recipient.name != recipient.printed_name]
+
+
+def derive_present_state(
+    decision: Decision, amendments: Iterable[Decision], amended_decision: Decision | None = None
+) -> PresentState:
+    """Derive the present state that every view of a decision shows.
+
+    ``amendments`` are its corrections and cancellations or, if it is one itself, those of ``amended_decision``.
+    """
+    is_cancellation = decision.kind is DecisionKind.CANCEL
+    cancels_in_part = is_cancellation and amended_decision is not None and decision.names < amended_decision.names
+    if decision.stage is not DecisionStage.ISSUED:
+        return PresentState(validity=None, total_vnd=decision.total_vnd, cancels_in_part=cancels_in_part)
+
+    later_changes = list_later_changes(decision, amendments)
+    changed_recipients = _list_changed_recipients(decision, later_changes)
+    cancelled_count = sum(recipient.is_cancelled for recipient in changed_recipients)
+    if cancelled_count:
+        validity = PaperValidity.CANCELLED if cancelled_count == decision.names else PaperValidity.CANCELLED_IN_PART
+    else:
+        validity = PaperValidity.CORRECTED if later_changes else PaperValidity.ISSUED
+
+    total_vnd = apply_later_decisions(decision, later_changes).total_vnd if cancelled_count else decision.total_vnd
+    return PresentState(validity, total_vnd, cancels_in_part, changed_recipients)
+
+
+def list_later_changes(decision: Decision, amendments: Iterable[Decision]) -> list[Decision]:
+    """List the issued amendments in order; for an amendment itself, the later ones that concern its recipients."""
+    changes = [amendment for amendment in amendments if amendment.stage is DecisionStage.ISSUED]
+    if decision.refers_to:
+        changes = [change for change in changes if _follows(change, decision)]
+    return sorted(changes, key=lambda change: change.stage_since)
+
+
+def _follows(change: Decision, amendment: Decision) -> bool:
+    amended_ids = {recipient.nomination_id for recipient in amendment.current_recipients}
+    shares_recipient = any(recipient.nomination_id in amended_ids for recipient in change.current_recipients)
+    return shares_recipient and change.stage_since > amendment.stage_since
+
+
+def _list_changed_recipients(decision: Decision, later_changes: Sequence[Decision]) -> tuple[ChangedRecipient, ...]:
+    changes_by_id: dict[str, list[ChangingDecision]] = defaultdict(list)
+    for change in later_changes:
+        for recipient in change.current_recipients:
+            changes_by_id[recipient.nomination_id].append(ChangingDecision(change.id, change.kind, change.number))
+
+    # A correction's recipients have the old words, so it is applied to itself first.
+    is_correction = decision.kind is DecisionKind.CORRECT
+    if not (is_correction or later_changes):
+        return ()
+    corrections = [change for change in (decision, *later_changes) if change.kind is DecisionKind.CORRECT]
+    corrected_recipients = apply_later_decisions(decision, corrections).recipients
+
+    return tuple(
+        ChangedRecipient(
+            nomination_id=printed.nomination_id,
+            printed_name=printed.honoured_name,
+            name=corrected.honoured_name,
+            line=corrected.line,
+            unit_name=corrected.unit_name,
+            merit=corrected.merit,
+            is_cancelled=any(change.kind is DecisionKind.CANCEL for change in changes_by_id[printed.nomination_id]),
+            changed_by=tuple(changes_by_id[printed.nomination_id]),
+        )
+        for printed, corrected in zip(decision.current_recipients, corrected_recipients, strict=True)
+        if is_correction or changes_by_id[printed.nomination_id]
     )
 
 

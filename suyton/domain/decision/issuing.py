@@ -5,7 +5,6 @@ decision and puts the office's seal on it (Decree 30/2020/NĐ-CP).
 """
 
 import re
-from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import date, datetime, timedelta
@@ -14,6 +13,7 @@ from enum import StrEnum
 from math import ceil
 
 from suyton.domain import errors
+from suyton.domain.decision.corrections import PaperValidity, derive_present_state, list_later_changes
 from suyton.domain.decision.namesakes import Namesake, describe_namesake, find_namesake_positions
 from suyton.domain.decision.procedure import DecisionAct, DecisionStage
 from suyton.domain.decision.state import (
@@ -288,6 +288,8 @@ class LaterChange:
     """The later decision's lookup code, if it is published. An amendment's status has none: it may name other people."""
     namesakes: tuple[Namesake | None, ...] = ()
     """For each of ``names``: what distinguishes it from a namesake, if it has one."""
+    quoted_names: tuple[str, ...] = ()
+    """For each of ``names``: the name as the later decision quotes it, which is after any earlier corrections."""
 
 
 @dataclass(frozen=True)
@@ -324,36 +326,14 @@ class PaperStanding:
     amends: AmendedDecision | None = None
     corrected_names: tuple[str, ...] = ()
     """In a correction of names: the new name of each of ``recipients``."""
-
-    @property
-    def is_fully_cancelled(self) -> bool:
-        cancelled_names = Counter[str]()  # counted, because some are namesakes
-        for change in self.changes:
-            if change.kind is DecisionKind.CANCEL:
-                cancelled_names.update(change.names)
-        return bool(cancelled_names) and cancelled_names >= Counter(self.recipients)
-
-    def is_cancelled_for(self, position: int) -> bool:
-        """Return whether the award of the recipient at this position, from 0, was cancelled."""
-        recipient = self.recipients[position], self.namesakes[position]
-        cancellations = (change for change in self.changes if change.kind is DecisionKind.CANCEL)
-        return any(recipient in zip(change.names, change.namesakes, strict=True) for change in cancellations)
-
-    @property
-    def validity(self) -> "PaperValidity":
-        kinds = {change.kind for change in self.changes}
-        if self.is_fully_cancelled:
-            return PaperValidity.CANCELLED
-        if DecisionKind.CANCEL in kinds:
-            return PaperValidity.CANCELLED_IN_PART
-        return PaperValidity.CORRECTED if DecisionKind.CORRECT in kinds else PaperValidity.ISSUED
-
-
-class PaperValidity(StrEnum):
-    ISSUED = "issued"
-    CORRECTED = "corrected"
-    CANCELLED_IN_PART = "cancelled_in_part"
-    CANCELLED = "cancelled"
+    validity: PaperValidity = PaperValidity.ISSUED
+    """Whether later decisions have corrected it, or cancelled it in whole or in part."""
+    present_names: tuple[str, ...] = ()
+    """The name that each of ``recipients`` has today."""
+    cancelled_indexes: tuple[int, ...] = ()
+    """The positions in ``recipients``, from 0, of those whose award was cancelled."""
+    cancels_in_part: bool = False
+    """Whether it is a cancellation that names only some of its decision's recipients."""
 
 
 def build_public_decision_status(
@@ -381,12 +361,14 @@ def build_public_decision_status(
         for recipient in decision.current_recipients
     }
 
-    issued_amendments = [amendment for amendment in amendments if amendment.stage is DecisionStage.ISSUED]
-    issued_amendments.sort(key=lambda amendment: amendment.stage_since)
+    later_changes = list_later_changes(decision, amendments)
     if amended_decision:
-        issued_amendments = [
-            replace(amendment, code="") for amendment in issued_amendments if _follows(amendment, decision)
-        ]
+        later_changes = [replace(change, code="") for change in later_changes]
+
+    present_state = derive_present_state(decision, later_changes, amended_decision)
+    changed_recipients = present_state.changed_recipients
+    present_names_by_id = names_by_id | {recipient.nomination_id: recipient.name for recipient in changed_recipients}
+    cancelled_ids = {recipient.nomination_id for recipient in changed_recipients if recipient.is_cancelled}
 
     return PaperStanding(
         code=decision.code,
@@ -399,22 +381,19 @@ def build_public_decision_status(
         signer_name=decision.signer_name,
         capacity=decision.capacity,
         recipients=tuple(names_by_id.values()),
-        changes=tuple(
-            _summarize_later_change(amendment, names_by_id, namesakes_by_id) for amendment in issued_amendments
-        ),
+        changes=tuple(_summarize_later_change(change, names_by_id, namesakes_by_id) for change in later_changes),
         sha256=decision.issued_paper.sha256,
         is_on_paper=decision.is_on_paper,
         namesakes=tuple(namesakes_by_id.values()),
         amends=AmendedDecision(amended_decision.number, amended_decision.dated_on) if amended_decision else None,
         corrected_names=_list_corrected_names(decision.current_recipients),
+        validity=present_state.validity or PaperValidity.ISSUED,
+        present_names=tuple(present_names_by_id.values()),
+        cancelled_indexes=tuple(
+            index for index, nomination_id in enumerate(names_by_id) if nomination_id in cancelled_ids
+        ),
+        cancels_in_part=present_state.cancels_in_part,
     )
-
-
-def _follows(change: Decision, amendment: Decision) -> bool:
-    """Return whether a change was issued after an amendment of the same decision, and concerns one of its recipients."""
-    amended_ids = {recipient.nomination_id for recipient in amendment.current_recipients}
-    shares_recipient = any(recipient.nomination_id in amended_ids for recipient in change.current_recipients)
-    return shares_recipient and change.stage_since > amendment.stage_since
 
 
 def _list_corrected_names(recipients: Sequence[Recipient]) -> tuple[str, ...]:
@@ -436,6 +415,7 @@ def _summarize_later_change(
         corrected_names=_list_corrected_names(recipients),
         code=amendment.code if amendment.is_public else "",
         namesakes=tuple(namesakes_by_id[recipient.nomination_id] for recipient in recipients),
+        quoted_names=tuple(recipient.honoured_name for recipient in recipients),
     )
 
 

@@ -22,7 +22,7 @@ def test_an_issued_paper_is_described_as_it_is_printed():
     standing = compute_paper_status(ISSUED, changes=())
     assert standing.recipients == (FIRST.honoured_name, SECOND.honoured_name)
     assert (standing.number, standing.sha256) == ("05/QĐ-UBND", "a" * 64)
-    assert not standing.is_fully_cancelled
+    assert standing.validity == "issued"
 
 
 def test_nothing_is_disclosed_about_what_is_not_issued():
@@ -35,15 +35,14 @@ def test_whom_a_later_decision_cancels_is_named_and_the_rest_stands():
     standing = compute_paper_status(ISSUED, [build_changing_decision(DecisionKind.CANCEL, "n1")])
     (later,) = standing.changes
     assert (later.number, later.names) == ("9/QĐ-UBND", (FIRST.honoured_name,))
-    assert not standing.is_fully_cancelled
+    assert (standing.validity, standing.cancelled_indexes) == ("cancelled_in_part", (0,))
 
 
 def test_a_paper_is_cancelled_once_everyone_on_it_is():
     both = [build_changing_decision(DecisionKind.CANCEL, "n1"), build_changing_decision(DecisionKind.CANCEL, "n2")]
-    assert compute_paper_status(ISSUED, both).is_fully_cancelled
-    assert not compute_paper_status(
-        ISSUED, [build_changing_decision(DecisionKind.CORRECT, "n1", "n2")]
-    ).is_fully_cancelled
+    assert compute_paper_status(ISSUED, both).validity == "cancelled"
+    correction = build_changing_decision(DecisionKind.CORRECT, "n1", "n2")
+    assert compute_paper_status(ISSUED, [correction]).validity == "corrected"
 
 
 def test_a_paper_stands_for_the_namesake_of_somebody_whose_award_was_cancelled():

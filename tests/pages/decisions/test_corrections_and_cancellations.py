@@ -1,5 +1,9 @@
 """What the drafter of an amendment is told, and what the public learns of it."""
 
+import csv
+import re
+from io import StringIO
+
 import pytest
 
 from tests.api.callers import sign_in_client
@@ -126,3 +130,100 @@ async def test_a_partly_cancelled_decision_marks_whose_award_has_ended(anonymous
     words = (await open_page(client, f"/verify/{grant['code']}")).words
     assert "Hà Văn Mất (đã hủy)" in words
     assert "Hà Văn Còn (đã hủy)" not in words
+
+
+async def grant_together(client, *names):
+    """Issue and publish one decision for these people; return it, and their nominations' ids."""
+    ids = [(await nominate(client, name, "awaiting_decision", post="Kế toán"))["id"] for name in names]
+    for nomination_id in ids:
+        case = await advance_nomination(client, nomination_id, "awarded", draft={"nomination_ids": ids})
+    path = f"/decisions/{case['decision_id']}"
+    clerk = await sign_in_client(client, "van-thu")
+    if not (await clerk.read(path))["published_at"]:
+        await do_act(clerk, f"{path}/publishing", {})
+    return await clerk.read(path), ids
+
+
+async def list_struck_words(client, url):
+    return re.findall(r"<s>(.*?)</s>", (await client.get(url)).text, re.DOTALL)
+
+
+async def read_row(client, url, link):
+    """Return the words of the row or list item of a page that has this link."""
+    rows = [match[0] for match in re.finditer(r"<(tr|li)\b.*?</\1>", (await client.get(url)).text, re.DOTALL)]
+    return read_page(next(row for row in rows if f'href="{link}"' in row)).words
+
+
+async def read_exported_rows(client, decision):
+    rows = csv.DictReader(StringIO((await client.get("/decisions.csv")).content.decode("utf-8-sig")))
+    return [row for row in rows if decision["number"] in row.values()]
+
+
+async def test_every_view_has_todays_name_after_a_later_amendment_of_the_post(anonymous_client):
+    client = anonymous_client
+    grant, (case_id, _) = await grant_together(client, "Âu Văn Dung", "Vy Văn Yên")
+    path = f"/decisions/{grant['id']}"
+    renaming = await issue_amendment(client, f"{path}/corrections", {"names": {case_id: "Âu Văn Dũng"}}, case_id)
+    new_post = {"corrections": {case_id: {"post": "Thủ quỹ"}}}
+    reposting = await issue_amendment(client, f"{path}/corrections", new_post, case_id)
+    both_names = "Âu Văn Dung → Âu Văn Dũng"
+
+    check = await open_page(client, f"/verify/{grant['code']}")
+    assert both_names in check.words.partition(renaming["number"])[0]
+    newest_row = check.words.partition(reposting["number"])[2]
+    assert ("Âu Văn Dũng" in newest_row, "Âu Văn Dung" in newest_row) == (True, False)
+    assert both_names in await read_row(client, "/published", f"/verify/{grant['code']}")
+    status = (await client.get(f"/api/v1/verify/{grant['code']}")).json()
+    assert (status["validity"], status["present_names"]) == ("corrected", ["Âu Văn Dũng", "Vy Văn Yên"])
+    assert "Thủ quỹ" not in f"{check.words} {status}"
+
+    assert both_names in (await open_as(client, STANDING_BODY, path)).words
+    assert both_names in await read_row(client, "/decisions", path)
+    recipients = await open_page(client, f"{path}/recipients")
+    for words in (both_names, "Thủ quỹ", renaming["number"], reposting["number"]):
+        assert words in recipients.words.partition("Tiền thưởng")[2].partition("Vy Văn Yên")[0]
+    assert [row["Tên hiện nay"] for row in await read_exported_rows(client, grant)] == ["Âu Văn Dũng", "Vy Văn Yên"]
+
+
+async def test_an_amendment_of_a_citation_strikes_out_only_the_citation(anonymous_client):
+    client = anonymous_client
+    grant, (case_id,) = await grant_together(client, "Âu Thị Mơ")
+    path = f"/decisions/{grant['id']}"
+    new_merit = {"corrections": {case_id: {"merit": "Đã cứu ba người"}}}
+    await issue_amendment(client, f"{path}/corrections", new_merit, case_id)
+
+    assert "Đã cứu ba người" in (await open_as(client, STANDING_BODY, f"{path}/recipients")).words
+    assert await list_struck_words(client, f"{path}/recipients") == [grant["recipients"][0]["merit"]]
+    assert await list_struck_words(client, f"/verify/{grant['code']}") == []
+
+
+async def test_every_view_says_that_a_cancellation_is_of_a_part(anonymous_client):
+    client = anonymous_client
+    grant, (case_id, _) = await grant_together(client, "Âu Văn Mất", "Vy Văn Còn")
+    path = f"/decisions/{grant['id']}"
+    cancelled = {"nomination_ids": [case_id], "ground": "false_declaration"}
+    cancellation = await issue_amendment(client, f"{path}/cancellations", cancelled, case_id)
+    cancels_part = f"Hủy bỏ một phần quyết định số {grant['number']}"  # "Cancels part of decision"
+    cancelled_in_part = "đã hủy một phần"
+
+    check = await open_page(client, f"/verify/{cancellation['code']}")
+    assert (cancels_part in check.words, "Vy Văn Còn" in check.words) == (True, False)
+    assert cancels_part in await read_row(client, "/published", f"/verify/{cancellation['code']}")
+    assert (await client.get(f"/api/v1/verify/{cancellation['code']}")).json()["cancels_in_part"]
+
+    remaining_vnd = grant["total_vnd"] // 2
+    page = await open_as(client, STANDING_BODY, path)
+    for words in (page.words, await read_row(client, "/decisions", path)):
+        assert cancelled_in_part in words
+        assert f"→ {remaining_vnd:,}".replace(",", ".") in words
+    cancellation_path = f"/decisions/{cancellation['id']}"
+    assert "chỉ hủy bỏ một phần" in (await open_page(client, cancellation_path)).words
+    assert "chỉ hủy bỏ một phần" in await read_row(client, "/decisions", cancellation_path)
+    rows = await read_exported_rows(client, grant)
+    assert [row["Hiện trạng quyết định"] for row in rows] == [cancelled_in_part] * 2
+    assert [row["Quyết định sau đó"] for row in rows] == [f"Hủy bỏ: {cancellation['number']}", ""]
+
+    office = await sign_in_client(client, STANDING_BODY)
+    present = (await office.read(path))["present"]
+    assert (present["validity"], present["total_vnd"]) == ("cancelled_in_part", remaining_vnd)
+    assert present in [decision["present"] for decision in await office.read_list("/decisions")]
