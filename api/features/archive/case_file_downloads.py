@@ -17,6 +17,8 @@ from api.services.papers.rounds_and_sittings import (
     render_sitting_pdf,
 )
 from api.services.queries.case_summaries import load_case_summaries, load_summaries_for_today, summarise_decision
+from api.services.queries.display_names import DisplayNames
+from api.services.texts.actor_text import ActorFormatter
 from api.services.texts.case_summary_text import list_grant_lines, list_summary_lines
 from api.services.texts.finding_text import format_entry_actor
 from api.services.visibility import get_visible_decision, get_visible_nomination
@@ -34,6 +36,7 @@ from suyton.domain.nomination.state import Nomination
 from suyton.domain.round.state import BlocRound
 from suyton.domain.rules.award_rules import Station
 from suyton.domain.sitting.state import Sitting
+from suyton.domain.working_days import to_local_date
 from suyton.papers.case_history import build_case_history_paper
 from suyton.papers.year_labels import format_year_span
 
@@ -113,11 +116,13 @@ def _pack_case_zip(
         raise LogUnsigned()
 
     log_entries = log.list_entries_with_positions([chain, *extra_chains], visibility=reader.visibility.unredacted)
+    names = DisplayNames(container.case_queries, container.database.accounts, to_local_date(reader.at))
+    actors = ActorFormatter(container.wording, "vi", names)
     history_content = build_case_history_paper(
         case.name_on_paper if isinstance(case, Nomination) else case.title,
         _list_cover_lines(container, reader, case),
         [
-            (log_entry.place, _format_entry_author(container, log_entry.sealed), log_entry.sealed.entry)
+            (log_entry.place, _format_entry_author(actors, log_entry.sealed), log_entry.sealed.entry)
             for log_entry in log_entries
         ],
         container.paper_sources.issuing_offices(case.province_id),
@@ -202,10 +207,12 @@ def _list_minutes(container: Container, case: Nomination) -> Iterator[tuple[str,
                 yield _build_file_name(FILE_NAMES[kind], scan), container.store.open(scan.sha256)
 
 
-def _format_entry_author(container: Container, audit_entry: SealedEntry) -> str:
-    author = format_entry_actor(container.wording, "vi", audit_entry) or audit_entry.entry.account_name
+def _format_entry_author(actors: ActorFormatter, audit_entry: SealedEntry) -> str:
+    delegation = actors.describe_delegation(audit_entry)
+    own_name = ", ".join((audit_entry.entry.account_name, *delegation))
+    author = format_entry_actor(actors.wording, "vi", audit_entry, *delegation) or own_name
     if audit_entry.is_altered:
-        return f"{author} ({container.wording.format_message('vi', 'page.history.broken')})"
+        return f"{author} ({actors.wording.format_message('vi', 'page.history.broken')})"
     return author
 
 

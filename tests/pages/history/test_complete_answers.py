@@ -5,8 +5,11 @@ decision `d-0`, and the nomination of `so-van-hoa` is in appraisal.
 """
 
 from datetime import UTC, datetime
+from io import BytesIO
+from zipfile import ZipFile
 
 import pytest
+from pypdfium2 import PdfDocument
 
 from api.pages.base.context import PageContext
 from suyton.adapters.persistence.history.entry_filters import HistoryFilter
@@ -119,6 +122,16 @@ async def test_the_api_marks_an_altered_entry_also_if_the_reader_gets_only_its_o
     assert all(item["is_altered"] for item in await reader.read_list("/decisions/d-0/history"))
     steps = (await reader.read(f"/nominations/{AWARDED}/summary"))["history"]
     assert {step["step"].split(":")[1] for step in steps if step["is_altered"]} == {"decision"}
+
+
+async def test_a_case_files_history_names_both_people_and_marks_an_altered_entry(visitor, registrar, substitute_act):
+    alter_entries(registrar, substitute_act.chain)
+    await sign_in(visitor, "kiem-toan")
+    response = await visitor.get(f"/api/v1/nominations/{substitute_act.case_id}/case-file")
+    with ZipFile(BytesIO(response.content)) as archive:
+        pages = PdfDocument(archive.read("history.pdf"))
+        words = " ".join(word for page in pages for word in page.get_textpage().get_text_range().split())
+    assert f"làm thay {registrar.actor('so-van-hoa').name} ({ALTERED})" in words
 
 
 async def test_the_new_year_is_offered_while_the_last_one_is_still_under_review(visitor, monkeypatch):
