@@ -6,7 +6,7 @@ from dataclasses import replace
 
 from sqlalchemy.orm import Session
 
-from bench.crowd import begin_province
+from bench.crowd import COMMUNES, begin_province
 from bench.measuring import temporary_home
 from bench.pages import SIGNER, request_page, serve_province
 from suyton.adapters.persistence.database import Database
@@ -20,7 +20,7 @@ from tests.pages.decisions.stored_drafts import FLOOD, store_draft
 from tests.support.people import LONG_AGO
 
 NAMES = 3_000
-DRAFT_SIZES = (1, 10, 100, 400)
+DRAFT_SIZES = (1, 30, 400)
 TIMES = 5
 REVIEWER = "thanh-tra"
 REVIEW_STEP = ReviewStep("van-phong", "Văn phòng UBND tỉnh")
@@ -44,7 +44,14 @@ def _store_drafts(database: Database, draft_count: int, draft_size: int) -> str:
         for number in range(draft_count):
             draft_id = f"d-{prefix}{number}"
             people = [(f"Hà Văn {draft_id} {place}", "Bác sĩ", FLOOD) for place in range(draft_size)]
-            store_draft(registrar, draft_id, people, code=f"{prefix}{number:011}", review=review)
+            store_draft(
+                registrar,
+                draft_id,
+                people,
+                unit_id=f"xa-{number % COMMUNES:03}",
+                code=f"{prefix}{number:011}",
+                review=review,
+            )
     with database.engine.begin() as connection:
         connection.exec_driver_sql("ANALYZE")
     return draft_id

@@ -3,7 +3,7 @@
 from api.pages.base.context import PageContext
 from suyton.domain.task import Task
 
-MAX_NAMES_LISTED = 400
+MAX_NAMES_LISTED = 300
 """A page's time grows with the names in its decisions, since each name is priced and judged."""
 
 
