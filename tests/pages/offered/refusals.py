@@ -55,7 +55,8 @@ async def assert_kept_on_refusal(browser: httpx.AsyncClient, url: str, name: str
     """Open a page, and have its first form of this name refused."""
     actions = [action for action in list_actions(url, await open_page(browser, url)) if action.name == name]
     assert actions, f"{url} does not offer {name}"
-    assert await list_losses_on_refusal(browser, actions[0]) == []
+    losses = await list_losses_on_refusal(browser, actions[0])
+    assert not losses, "\n".join(losses)
 
 
 def _is_dependent_choice(action: Action, name: str) -> bool:
