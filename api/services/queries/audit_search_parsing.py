@@ -198,6 +198,7 @@ _DATE_FORMATS = (
     rf"(?:(?P<day>\d\d?)[/.-])?(?P<month>\d\d?)[/.-]{_YEAR_PART}",  # 17/12/2026, or the month 12/2026
     rf"(?<!/)(?P<day>\d\d)/(?P<month>\d\d)(?!/)(?: n[aă]m {_YEAR_PART})?",  # 17/12
     rf"(?P<day>\d\d?) {_MONTH_NAME_PART}(?: {_YEAR_PART})?",  # 17 Dec 2026
+    rf"(?P<day>){_MONTH_NAME_PART} {_YEAR_PART}",  # Dec 2026
     rf"(?<=ng[aà]y )(?P<day>\d\d?) th[aá]ng (?P<month>\d\d?)(?: n[aă]m {_YEAR_PART})?",  # as papers print it
 )
 _WEEKDAY = r"(?:mon|tues|wednes|thurs|fri|satur|sun)day|thứ (?:hai|ba|tư|năm|sáu|bảy)|chủ nhật"

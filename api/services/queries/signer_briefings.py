@@ -194,10 +194,10 @@ def list_decision_warnings(
         wages = {"before": stored_decision.wage_vnd, "now": repriced_decision.wage_vnd}
         yield DecisionWarning("wage_changed", "page.decision.wage_changed", wages)
 
-    if stored_decision.stage is DecisionStage.IN_SIGNING and database.unsigned_drafts.is_change_obsolete(
-        stored_decision
-    ):
-        yield DecisionWarning("award_changed", "page.paper_entry.overtaken")
+    if stored_decision.refers_to and database.unsigned_drafts.is_change_obsolete(stored_decision):
+        is_signed = stored_decision.stage is not DecisionStage.IN_SIGNING
+        overtaken_key = "page.briefing.overtaken_after_signing" if is_signed else "page.paper_entry.overtaken"
+        yield DecisionWarning("award_changed", overtaken_key)
 
     if stored_decision.stage is DecisionStage.SIGNED:
         if message_key := find_unconfirmed_number_message(database, stored_decision.province_id):

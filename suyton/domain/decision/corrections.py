@@ -67,6 +67,8 @@ class ChangedRecipient:
     """The recipient's nomination."""
     printed_name: str
     """The name in this decision."""
+    corrected_name: str
+    """The name that this decision gives instead; empty if it corrects no name."""
     name: str
     """The name today."""
     line: RecipientLine
@@ -100,7 +102,11 @@ class PresentState:
 
     @property
     def renamed_recipients(self) -> list[ChangedRecipient]:
-        return [recipient for recipient in self.changed_recipients if recipient.name != recipient.printed_name]
+        return [
+            recipient
+            for recipient in self.changed_recipients
+            if recipient.corrected_name or recipient.name != recipient.printed_name
+        ]
 
 
 def derive_present_state(
@@ -110,7 +116,7 @@ def derive_present_state(
 
     ``amendments`` are its corrections and cancellations or, if it is one itself, those of ``amended_decision``.
     """
-    is_cancellation = decision.kind is DecisionKind.CANCEL
+    is_cancellation = decision.kind is DecisionKind.CANCEL and not decision.stage.has_ended_early
     cancels_in_part = is_cancellation and amended_decision is not None and decision.names < amended_decision.names
     if decision.stage is not DecisionStage.ISSUED:
         return PresentState(validity=None, total_vnd=decision.total_vnd, cancels_in_part=cancels_in_part)
@@ -158,6 +164,7 @@ def _list_changed_recipients(decision: Decision, later_changes: Sequence[Decisio
         ChangedRecipient(
             nomination_id=printed.nomination_id,
             printed_name=printed.honoured_name,
+            corrected_name=printed.corrected_name,
             name=corrected.honoured_name,
             line=corrected.line,
             unit_name=corrected.unit_name,

@@ -25,6 +25,11 @@ class DecisionStage(StrEnum):
         """Return whether the decision has its number, so that the signer cannot send it back."""
         return self in {DecisionStage.NUMBERED, DecisionStage.ISSUED}
 
+    @property
+    def has_ended_early(self) -> bool:
+        """Return whether the draft will never be issued, so that it pays and recovers nothing."""
+        return self in ENDED_EARLY_STAGES
+
 
 class DecisionAct(StrEnum):
     DRAFT = "draft"

@@ -54,6 +54,13 @@ async def grant(client, *names):
     return path, case_ids
 
 
+async def issue_change(client, changes_path, **fields):
+    path = f"/decisions/{await act_as(client, STANDING_BODY, changes_path, **CHANGE, **fields)}"
+    await act_as(client, SIGNER, f"{path}/signature", secret=SECRET)
+    await act_as(client, "van-thu", f"{path}/issue", secret=SECRET)
+    return path
+
+
 async def confirm(client, form, typed):
     """Send a form, confirm its review, and return the page that follows."""
     review = await open_review(client, form, typed)
@@ -150,6 +157,10 @@ async def test_a_correction_that_is_sent_back_is_a_task_until_it_is_drafted_agai
     assert form_url not in old_page.links
     assert "abandon_draft" not in old_page.acts
 
+    new_id = (await own_province.office.read_list("/decisions"))[0]["id"]
+    await act_as(client, STANDING_BODY, f"/decisions/{new_id}/taking-back")
+    assert len(await list_own(client, STANDING_BODY, "/tasks", old_path)) == 1
+
 
 async def test_a_cancellation_that_is_sent_back_can_be_drafted_again_or_given_up(own_province):
     client = own_province.client
@@ -166,6 +177,12 @@ async def test_a_cancellation_that_is_sent_back_can_be_drafted_again_or_given_up
 
     assert (await submit_form(client, page.form("abandon_draft"), {"reason": "Không hủy nữa"})).status_code == 303
     assert await list_own(client, STANDING_BODY, "/tasks", path) == []
+    page = await open_page(client, path)
+    assert "Không dự thảo lại" in page.words  # "Not to be drafted again"
+    assert "cancel_decision" not in page.acts
+    for url in (path, f"{path}/recipients", "/decisions?stage=sent_back"):
+        assert "thu hồi" not in (await open_page(client, url)).words  # "to be recovered"
+    assert "3800000" not in (await client.get("/decisions.csv?stage=sent_back")).text
     office = await sign_in_client(client, STANDING_BODY)
     assert read_problem(await office.post_act(f"{path}/abandonment", {"reason": "Lần hai"}))[1] == "not_called_for"
 
@@ -181,13 +198,60 @@ async def test_an_empty_amendment_says_what_is_missing_and_a_cancelled_award_is_
     assert "Nothing was changed" in refusal.json()["detail"]
 
     async def cancel(case_id):
-        body = CHANGE | GROUND | {"nomination_ids": [case_id]}
-        path = f"/decisions/{await act_as(client, STANDING_BODY, f'{grant_path}/cancellations', **body)}"
-        await act_as(client, SIGNER, f"{path}/signature", secret=SECRET)
-        await act_as(client, "van-thu", f"{path}/issue", secret=SECRET)
+        await issue_change(client, f"{grant_path}/cancellations", nomination_ids=[case_id], **GROUND)
         return await open_as(client, STANDING_BODY, grant_path)
 
     assert (await cancel(case_ids[0])).form("cancel_decision").fields["nomination_id"] == [case_ids[1]]
     page = await cancel(case_ids[1])
     assert "cancel_decision" not in page.acts
     assert f"{grant_path}/corrections" not in page.links
+
+
+async def test_the_button_on_a_nominees_page_ticks_only_that_nominee(own_province):
+    client = own_province.client
+    case_ids = await nominate(client, "Hà Văn An", "Lý Thị Khác")
+    page = await open_as(client, STANDING_BODY, f"/nominations/{case_ids[0]}")
+    form_url = f"/decisions/new?nomination_id={case_ids[0]}"
+    assert form_url in page.links
+    page = await open_page(client, form_url)
+    assert page.form("draft").untouched["nomination_id"] == case_ids[:1]
+
+    (tick_all_url,) = (link for link in page.links if link.startswith("/decisions/new?award_id="))
+    assert sorted((await open_page(client, tick_all_url)).form("draft").untouched["nomination_id"]) == sorted(case_ids)
+
+
+async def test_a_signed_correction_of_an_award_that_was_cancelled_since_is_not_offered_for_sealing(own_province):
+    client = own_province.client
+    grant_path, (case_id,) = await grant(client, "Hà Văn Hung")
+    correction = CHANGE | {"names": {case_id: "Hà Văn Hưng"}}
+    path = f"/decisions/{await act_as(client, STANDING_BODY, f'{grant_path}/corrections', **correction)}"
+    await act_as(client, SIGNER, f"{path}/signature", secret=SECRET)
+    await issue_change(client, f"{grant_path}/cancellations", nomination_ids=[case_id], **GROUND)
+
+    page = await open_as(client, "van-thu", path)
+    assert "đã bị quyết định khác hủy bỏ" in page.words  # "was cancelled by another decision"
+    assert not page.acts & {"number", "issue"}
+    assert not [link for link in page.links if link.startswith("/signing?act=issue")]
+
+
+async def test_an_amendment_shows_the_name_that_it_gave_after_a_later_one(own_province):
+    client = own_province.client
+    grant_path, (case_id,) = await grant(client, "Hà Văn Hòa")
+    path = await issue_change(client, f"{grant_path}/corrections", names={case_id: "Hà Văn Hóa"})
+    await issue_change(client, f"{grant_path}/corrections", names={case_id: "Hà Văn Họa"})
+    for url in (f"{path}/history", "/decisions"):
+        assert "Hà Văn Hòa → Hà Văn Hóa → Hà Văn Họa" in (await open_as(client, STANDING_BODY, url)).words
+
+
+async def test_an_auditor_finds_a_persons_cancellations_and_what_they_did_to_one_nominee(own_province):
+    client = own_province.client
+    grant_path, (case_id,) = await grant(client, "Hà Văn An")
+    await issue_change(client, f"{grant_path}/cancellations", nomination_ids=[case_id], **GROUND)
+    await wait_for_stage(client, [case_id], "in_recovery")
+
+    auditor = await sign_in_client(client, "kiem-toan")
+    for account_id, count in ((SIGNER, 1), ("chu-tich", 0)):
+        found = await auditor.read_list("/history", account_id=account_id, tag="decision:nomination:cancelled")
+        assert len(found) == count
+    page = await open_as(client, "kiem-toan", f"/history?account_id={SIGNER}&honoured=Hà Văn An")
+    assert CHANGE["reason"] in page.words

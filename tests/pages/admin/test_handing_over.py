@@ -217,3 +217,11 @@ async def test_the_list_shows_a_last_day_as_that_day_and_marks_a_stand_in(client
     await stand_in(admin, day(0), day(6))
     assert "as stand-in for " in (await open_page(client, "/people?q=so-y-te")).words
     assert "as stand-in for " in await read_select(client, "so-tu-phap", CLERK)
+
+
+async def test_a_successor_is_told_of_the_role_and_of_its_calling_off(client, admin):
+    await admin.post_act_ok("/people/van-thu/dismissal", build_handover(CLERK, "so-y-te", day(3)))
+    await admin.post_act_ok("/people/van-thu/return", WHY)
+    called_off, named = (await (await sign_in_client(client, "so-y-te")).read_list("/notices"))[:2]
+    assert (named["code"], named["facts"]["begins_on"]) == ("named_successor", day(4))
+    assert called_off["code"] == "no_longer_successor"

@@ -21,7 +21,8 @@ pytestmark = pytest.mark.slow
 async def test_the_name_of_a_task_opens_its_form(visitor):
     await sign_in(visitor, "so-noi-vu")
     html = (await visitor.get("/tasks?act=place_on_agenda")).text
-    assert set(re.findall(r'<td class="under[^>]*><a [^>]*href="([^"]+)"', html)) == {"/sittings/new"}
+    urls = re.findall(r'<td class="under[^>]*><a [^>]*href="([^"]+)"', html)
+    assert {url.partition("=")[0] for url in urls} == {"/sittings/new?nomination_id"}
 
 
 async def test_a_secretary_whose_sittings_are_over_is_not_told_that_there_were_none(visitor, monkeypatch):

@@ -15,10 +15,15 @@ from suyton.adapters.persistence.audit.log import (
     find_entry_by_key,
     find_receipt_by_key,
     insert_notice,
+    insert_notices,
     lock_audit_chain,
     read_chain_entries,
 )
-from suyton.adapters.persistence.audit.substitute_notices import build_absence_notices, build_duty_cut_notices
+from suyton.adapters.persistence.audit.substitute_notices import (
+    build_absence_notices,
+    build_duty_cut_notices,
+    build_succession_notices,
+)
 from suyton.adapters.persistence.inserts import insert_if_absent
 from suyton.adapters.persistence.mapping import dataclass_to_columns, from_row
 from suyton.adapters.persistence.organisation.queries import (
@@ -257,6 +262,9 @@ def _apply_request_to_account(
 
     for notice in build_duty_cut_notices(step.entry, person, step.state):
         insert_notice(session, notice)
+    if isinstance(request, DismissPerson | ReadmitPerson):
+        earlier_successors = planned_departure.successors if planned_departure else ()
+        insert_notices(session, build_succession_notices(step.entry, person, earlier_successors))
     if isinstance(request, EnterAbsence):
         substitute = _require_eligible_substitute(session, person, request, at)
         for notice in build_absence_notices(step.entry, person, substitute):

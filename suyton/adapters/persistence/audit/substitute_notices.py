@@ -1,8 +1,15 @@
-"""Notices about substitutes, written in the transaction of the act."""
+"""Notices about substitutes and successors, written in the transaction of the act."""
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
+from datetime import date, timedelta
 
-from suyton.domain.accounts.state import Person, account_chain_id
+from suyton.domain.accounts.state import (
+    Person,
+    Successor,
+    account_chain_id,
+    parse_role_and_scope,
+    parse_successor_facts,
+)
 from suyton.domain.audit import Entry
 from suyton.domain.roles_and_permissions import Role
 from suyton.domain.working_days import to_local_date
@@ -63,6 +70,30 @@ def build_duty_cut_notices(entry: Entry, person_before: Person, person_after: Pe
                 account_id=account_id,
                 facts=params,
             )
+
+
+def build_succession_notices(entry: Entry, leaver: Person, earlier_successors: Iterable[Successor]) -> Iterator[Notice]:
+    """Tell the successors that an entry names when they take over, and the earlier ones that they no longer do."""
+    successors = parse_successor_facts(entry.facts)
+    last_day = entry.facts.get("ends_on")
+    first_day = date.fromisoformat(last_day) + timedelta(days=1) if last_day else to_local_date(entry.at)
+    for successor in dict.fromkeys((*successors, *earlier_successors)):
+        code = "named_successor" if successor in successors else "no_longer_successor"
+        yield Notice(
+            key=f"{entry.chain}:{entry.key}:{code}:{successor.office}:{successor.account_id}",
+            role=Role(entry.role),
+            scope_id=entry.scope_id,
+            subject=account_chain_id(successor.account_id),
+            code=code,
+            at=entry.at,
+            account_id=successor.account_id,
+            facts={
+                "name": leaver.name,
+                "role": parse_role_and_scope(successor.office).role,
+                "begins_on": first_day.isoformat(),
+                "reason": entry.reason,
+            },
+        )
 
 
 def make_substitute_acted_notice(entry: Entry) -> Notice | None:

@@ -61,7 +61,9 @@ def _read_redraft_status(session: Session, draft: Decision) -> RedraftStatus:
     map_successor_ids = _map_next_draft_ids if draft.kind.is_grant_or_forward else _map_next_amendment_ids
     successor_ids = map_successor_ids(session, draft)
     successors_query = select(DecisionRow.state).where(DecisionRow.id.in_(set(successor_ids.values())))
-    successors = session.scalars(successors_query.order_by(DecisionRow.drafted_at, DecisionRow.id))
+    successors = tuple(session.scalars(successors_query.order_by(DecisionRow.drafted_at, DecisionRow.id)))
+    if draft.is_abandoned:
+        return RedraftStatus(successors)
 
     undrafted_ids = {recipient.nomination_id for recipient in draft.current_recipients} - successor_ids.keys()
     if not draft.kind.is_grant_or_forward:
@@ -69,7 +71,7 @@ def _read_redraft_status(session: Session, draft: Decision) -> RedraftStatus:
     nominations = session.scalars(select(NominationRow.state).where(NominationRow.id.in_(undrafted_ids)))
     waiting_ids = {nomination.id for nomination in nominations if _can_be_drafted_again(nomination, draft)}
     waiting_recipients = (recipient for recipient in draft.current_recipients if recipient.nomination_id in waiting_ids)
-    return RedraftStatus(tuple(successors), tuple(waiting_recipients))
+    return RedraftStatus(successors, tuple(waiting_recipients))
 
 
 def _list_ids_still_awarded(session: Session, grant_id: str) -> set[str]:
@@ -103,7 +105,7 @@ def _map_next_draft_ids(session: Session, draft: Decision) -> Mapping[str, str]:
 
 
 def _map_next_amendment_ids(session: Session, draft: Decision) -> Mapping[str, str]:
-    """Map each nomination of a correction or cancellation to the first such draft that has named it since."""
+    """Map each nomination of a correction or cancellation to the first such draft since that names it, and was not withdrawn."""
     query = select(DecisionRow.state).where(
         DecisionRow.refers_to == draft.refers_to,
         DecisionRow.drafted_at >= draft.stage_since,
@@ -112,6 +114,8 @@ def _map_next_amendment_ids(session: Session, draft: Decision) -> Mapping[str, s
     nomination_ids = {recipient.nomination_id for recipient in draft.current_recipients}
     successor_ids: dict[str, str] = {}
     for later_draft in session.scalars(query.order_by(DecisionRow.drafted_at)):
+        if later_draft.is_taken_back:
+            continue
         for recipient in later_draft.recipients:
             if recipient.nomination_id in nomination_ids:
                 successor_ids.setdefault(recipient.nomination_id, later_draft.id)

@@ -204,4 +204,4 @@ class AbandonDraft(OnDecision):
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         if not case.is_to_be_redrafted:
             raise errors.StepNotNeeded(why="nothing_to_redraft")
-        return Change(replace(case, is_to_be_redrafted=False))
+        return Change(replace(case, is_to_be_redrafted=False, is_abandoned=True))
