@@ -1,4 +1,7 @@
-"""Server cost of the signer's and the reviewer's pages while thousands of names wait for each of them."""
+"""Server cost of the signer's and the reviewer's pages while thousands of names wait for each of them.
+
+Each draft names the people of one commune, who were nominated outside any bloc's round.
+"""
 
 import asyncio
 import statistics
@@ -44,14 +47,8 @@ def _store_drafts(database: Database, draft_count: int, draft_size: int) -> str:
         for number in range(draft_count):
             draft_id = f"d-{prefix}{number}"
             people = [(f"Hà Văn {draft_id} {place}", "Bác sĩ", FLOOD) for place in range(draft_size)]
-            store_draft(
-                registrar,
-                draft_id,
-                people,
-                unit_id=f"xa-{number % COMMUNES:03}",
-                code=f"{prefix}{number:011}",
-                review=review,
-            )
+            case_fields = {"unit_id": f"xa-{number % COMMUNES:03}", "bloc_id": "", "round_id": ""}
+            store_draft(registrar, draft_id, people, case_fields, code=f"{prefix}{number:011}", review=review)
     with database.engine.begin() as connection:
         connection.exec_driver_sql("ANALYZE")
     return draft_id

@@ -30,15 +30,15 @@ HOUSING = "Đã xóa 150 nhà tạm"
 """A citation: "replaced 150 makeshift houses"."""
 
 
-def store_draft(registrar: Registrar, decision_id: str, people, unit_id="so-y-te", **fields):
+def store_draft(registrar: Registrar, decision_id: str, people, case_fields=None, **fields):
     """Store a draft for people of one unit, each given as name, post and citation."""
     entry = registrar.database.case_queries.list_chain_entries(f"nomination:2023.vhxh.so-y-te.{MERIT}")[0].entry
     like = registrar.database.case_queries.get_nomination(f"2023.vhxh.so-y-te.{MERIT}")
+    like = replace(like, **(case_fields or {}))
     cases = [
         replace(
             like,
             id=f"{decision_id}-{nth}",
-            unit_id=unit_id,
             revision=1,
             stage=NominationStage.AWAITING_DECISION,
             subject_kind=SubjectKind.INDIVIDUAL,
