@@ -6,6 +6,7 @@ Each draft names the people of one commune, who were nominated outside any bloc'
 import asyncio
 import statistics
 from dataclasses import replace
+from datetime import UTC, datetime
 
 from sqlalchemy.orm import Session
 
@@ -19,8 +20,7 @@ from suyton.domain.roles_and_permissions import Appointment, Role
 from suyton.domain.units.document_settings import OwnPapers
 from tests.factories.postgres_cluster import running_cluster
 from tests.factories.registrar import Registrar
-from tests.pages.decisions.stored_drafts import FLOOD, store_draft
-from tests.support.people import LONG_AGO
+from tests.factories.stored_drafts import FLOOD, store_draft
 
 NAMES = 3_000
 DRAFT_SIZES = (1, 30, 400)
@@ -55,7 +55,8 @@ def _store_drafts(database: Database, draft_count: int, draft_size: int) -> str:
 
 
 def _appoint_reviewer(database: Database) -> None:
-    database.accounts.add_appointment(REVIEWER, Appointment(Role.DRAFT_REVIEWER, REVIEW_STEP.body_id, LONG_AGO))
+    appointment = Appointment(Role.DRAFT_REVIEWER, REVIEW_STEP.body_id, datetime(2020, 1, 1, tzinfo=UTC))
+    database.accounts.add_appointment(REVIEWER, appointment)
     _, settings = database.province_settings.find_province_and_settings("bac-kan")
     listed_settings = replace(settings or OwnPapers(), reviewer_body_ids=(REVIEW_STEP.body_id,))
     with Session(database.engine) as session, session.begin():

@@ -35,6 +35,7 @@ REFUSALS_BY_REASON = {
         "missing subject_records earlier_id",
         "missing subject_records unit_id",
         "missing signing_assignments signer",
+        "money_unreadable",
         "nothing_ticked",
         "number_unreadable",
         "paper_unreadable",

@@ -22,7 +22,7 @@ from suyton.domain.record.record import Discipline
 from suyton.domain.rules.award_rules import SubjectKind
 from tests.factories.blanks import MERIT
 from tests.factories.registrar import PAPER
-from tests.pages.decisions.stored_drafts import SIGNER
+from tests.factories.stored_drafts import SIGNER
 from tests.pages.page_reading import open_page, open_review, read_page
 from tests.pages.signing_in import open_as
 

@@ -42,6 +42,8 @@ def build_decision_preview(ctx: PageContext, decision: Decision) -> dict[str, An
             if ctx.past_day:
                 return context | {"preview": build_inline_preview(content)}
             return context | {"preview": build_paper_preview(content, f"{papers_url}/{stored_stages[-1]}")}
+        if not decision.current_recipients:
+            return context | {"preview_error": ctx.say("page.decision.no_names")}
         if ctx.past_day:
             return context | {"preview_error": ctx.say("page.past.no_paper")}
         draft_pdf = render_decision_pdf(ctx.container.paper_sources, decision.id, DecisionPaper.DRAFT, ctx.reader)

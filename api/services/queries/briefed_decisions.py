@@ -2,6 +2,7 @@
 
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
+from functools import cache
 
 from api.services.papers.decisions import add_expected_prizes
 from api.services.papers.dependencies import PaperSources, Reader
@@ -82,10 +83,12 @@ def load_briefed_decisions(
     priced_decisions = add_expected_prizes(sources, stored_decisions, reader.at)
     briefings_by_id = load_briefings(database, sources.rulebooks, reader, priced_decisions, is_shown=is_shown)
 
+    get_actor = cache(database.accounts.get_actor)
     briefed_decisions = {}
     for stored_decision, priced_decision in zip(stored_decisions, priced_decisions, strict=True):
         if briefing := briefings_by_id.get(stored_decision.id):
-            warnings = list_decision_warnings(database, sources, stored_decision, priced_decision, reader.at)
+            signer = get_actor(stored_decision.signer_id)
+            warnings = list_decision_warnings(database, sources, stored_decision, priced_decision, signer, reader.at)
             decision = _with_briefed_names(priced_decision, briefing)
             briefed_decisions[decision.id] = BriefedDecision(decision, briefing, tuple(warnings))
     return briefed_decisions

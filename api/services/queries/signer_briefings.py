@@ -14,7 +14,7 @@ from suyton.adapters.persistence.database import Database
 from suyton.domain.audit import Entry
 from suyton.domain.ballot.ballot import Candidate
 from suyton.domain.decision.issuing import with_recipients
-from suyton.domain.decision.procedure import DecisionStage
+from suyton.domain.decision.procedure import STAGES_BEFORE_ISSUE, DecisionStage
 from suyton.domain.decision.recipient_names import rename_recipients
 from suyton.domain.decision.signer_briefing import (
     BRIEFING_TAGS,
@@ -37,6 +37,7 @@ from suyton.domain.decision.unusual_facts import (
     list_source_chains,
 )
 from suyton.domain.nomination.state import Nomination
+from suyton.domain.roles_and_permissions import Actor
 from suyton.domain.round.procedure import TIE_BROKEN
 from suyton.domain.units.organisation import UnitHistories
 from suyton.domain.working_days import to_local_date
@@ -177,11 +178,16 @@ class DecisionWarning:
 
 
 def list_decision_warnings(
-    database: Database, sources: PaperSources, stored_decision: Decision, repriced_decision: Decision, at: datetime
+    database: Database,
+    sources: PaperSources,
+    stored_decision: Decision,
+    repriced_decision: Decision,
+    signer: Actor,
+    at: datetime,
 ) -> Iterator[DecisionWarning]:
     """Yield what its signer or clerk must know of a decision. ``repriced_decision`` has today's prizes."""
     left_names = [recipient.honoured_name for recipient in stored_decision.recipients if recipient.struck]
-    if left_names and stored_decision.stage is DecisionStage.IN_SIGNING:
+    if left_names and stored_decision.stage in STAGES_BEFORE_ISSUE:
         facts = {
             "names": "; ".join(left_names),
             "drafted": len(stored_decision.recipients),
@@ -199,13 +205,16 @@ def list_decision_warnings(
         overtaken_key = "page.briefing.overtaken_after_signing" if is_signed else "page.paper_entry.overtaken"
         yield DecisionWarning("award_changed", overtaken_key)
 
+    is_signer_in_office = signer.holds(stored_decision.signer_role, stored_decision.province_id, at)
+    if stored_decision.stage is DecisionStage.IN_SIGNING and not is_signer_in_office:
+        yield DecisionWarning("signer_gone", "page.briefing.signer_gone", {"signer": stored_decision.signer_name})
+
     if stored_decision.stage is DecisionStage.SIGNED:
         if message_key := find_unconfirmed_number_message(database, stored_decision.province_id):
             yield DecisionWarning("next_number_unconfirmed", message_key)
         if _is_register_shared(sources, stored_decision):
             yield DecisionWarning("number_missing", "error.number_missing")
 
-        signer = database.accounts.get_actor(stored_decision.signer_id)
         if has_signer_left(signer, stored_decision, to_local_date(at)):
             yield DecisionWarning(
                 "signer_left", "page.decision_paper.signer_left", {"signer": stored_decision.signer_name}

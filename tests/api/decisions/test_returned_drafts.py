@@ -132,6 +132,9 @@ async def test_whoever_has_had_a_draft_is_notified_and_warned_of_the_names_that_
     briefing = await (await sign_in_client(client, SIGNER)).read(f"{path}/briefing")
     assert "names_left" in [warning["code"] for warning in briefing["warnings"]]
 
+    await act_as(client, SIGNER, f"{path}/signature", secret=SECRET)
+    assert "Dự thảo còn 1 trong 3 tên" in (await open_as(client, "van-thu", "/signing")).words
+
 
 async def test_a_correction_that_is_sent_back_is_a_task_until_it_is_drafted_again(own_province):
     client = own_province.client
@@ -255,3 +258,41 @@ async def test_an_auditor_finds_a_persons_cancellations_and_what_they_did_to_one
         assert len(found) == count
     page = await open_as(client, "kiem-toan", f"/history?account_id={SIGNER}&honoured=Hà Văn An")
     assert CHANGE["reason"] in page.words
+
+
+async def test_a_withdrawn_draft_is_listed_as_such_and_its_subject_is_not_kept_for_fewer_names(own_province):
+    client = own_province.client
+    case_ids = await nominate(client, "Hà Văn An", "Hà Văn Bình")
+    path = await draft(client, case_ids, title="Tặng Bằng khen cho 02 cá nhân")
+    await act_as(client, STANDING_BODY, f"{path}/taking-back")
+    await wait_for_stage(client, case_ids, "awaiting_decision")
+    assert "Đã rút lại để sửa" in (await open_as(client, STANDING_BODY, "/decisions")).words  # "Withdrawn"
+
+    form_url = f"/decisions/new?sent_back={path.rpartition('/')[2]}"
+    assert "02 cá nhân" in (await open_page(client, form_url)).form("draft").untouched["title"][0]
+    await act_as(client, UNIT, f"/nominations/{case_ids[1]}/withdrawal", reason="Đã chuyển công tác")
+    assert "02 cá nhân" not in (await open_page(client, form_url)).form("draft").untouched["title"][0]
+
+
+async def test_a_draft_says_that_its_signer_or_its_last_name_has_left(own_province):
+    client = own_province.client
+    case_ids = await nominate(client, "Hà Văn An")
+    path = await draft(client, case_ids)
+    await act_as(client, "quan-tri", f"/people/{SIGNER}/dismissal", reason="Nghỉ hưu")
+    assert "không còn giữ chức vụ" in (await open_as(client, STANDING_BODY, path)).words  # "no longer holds"
+
+    await act_as(client, UNIT, f"/nominations/{case_ids[0]}/withdrawal", reason="Đã chuyển công tác")
+    assert "không còn tên nào" in (await open_page(client, path)).words  # "has no names left"
+
+
+async def test_a_cancellation_is_not_called_the_new_draft_of_a_correction(own_province):
+    client = own_province.client
+    grant_path, (case_id,) = await grant(client, "Hà Văn Hung")
+    correction = CHANGE | {"names": {case_id: "Hà Văn Hưng"}}
+    path = f"/decisions/{await act_as(client, STANDING_BODY, f'{grant_path}/corrections', **correction)}"
+    await act_as(client, SIGNER, f"{path}/sending-back", reason="Phải hủy bỏ")
+    await issue_change(client, f"{grant_path}/cancellations", nomination_ids=[case_id], **GROUND)
+    assert "Thay vào đó (Hủy bỏ" in (await open_as(client, STANDING_BODY, path)).words  # "Instead (Cancellation"
+
+    await wait_for_stage(client, [case_id], "in_recovery")
+    assert "chưa phải làm gì" not in (await open_as(client, UNIT, f"/nominations/{case_id}")).words  # "nothing to do"

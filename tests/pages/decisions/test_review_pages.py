@@ -14,7 +14,7 @@ from suyton.domain.nomination.time_limits import find_max_time_at_stage
 from suyton.domain.roles_and_permissions import Appointment, Role
 from tests.api.callers import sign_in_client
 from tests.factories.blanks import MERIT
-from tests.pages.decisions.stored_drafts import FLOOD, HOUSING, HUONG, SIGNER, store_draft
+from tests.factories.stored_drafts import FLOOD, HOUSING, HUONG, SIGNER, store_draft
 from tests.pages.page_reading import open_page, open_review, read_page, submit_form
 from tests.pages.signing_in import open_as
 from tests.support.people import LONG_AGO

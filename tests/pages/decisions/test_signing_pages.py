@@ -12,7 +12,7 @@ import pytest
 
 from api.pages.decisions import signing
 from suyton.domain.decision.signing_batches import BatchAct, create_signing_batch
-from tests.pages.decisions.stored_drafts import FLOOD, HUONG, store_draft
+from tests.factories.stored_drafts import FLOOD, HUONG, store_draft
 from tests.pages.page_reading import open_page, read_page, read_refresh_seconds, submit_form
 from tests.pages.signing_in import open_as, sign_in
 
