@@ -1,11 +1,14 @@
 """Store draft decisions and change cases directly in the database."""
 
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
+from typing import Any
 
 from sqlalchemy.orm import Session
 
 from suyton.domain.decision.drafting import build_recipients
 from suyton.domain.decision.requests import Draft
+from suyton.domain.decision.state import Decision
 from suyton.domain.nomination.nominee_details import Particulars
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.procedure import Step
@@ -16,10 +19,10 @@ from tests.factories.registrar import Registrar
 SIGNER = "pho-chu-tich"
 
 
-def change_state(registrar, row_type, case_id, **changes):
+def change_state(registrar: Registrar, row_type: type[Any], case_id: str, **changes: Any) -> None:
     """Overwrite fields of a stored case, without an act or an audit entry."""
     with Session(registrar.database.engine) as session, session.begin():
-        row = session.get(row_type, case_id)
+        row = session.get_one(row_type, case_id)
         row.state = replace(row.state, **changes)
 
 
@@ -30,7 +33,13 @@ HOUSING = "Đã xóa 150 nhà tạm"
 """A citation: "replaced 150 makeshift houses"."""
 
 
-def store_draft(registrar: Registrar, decision_id: str, people, case_fields=None, **fields):
+def store_draft(
+    registrar: Registrar,
+    decision_id: str,
+    people: Sequence[tuple[str, str, str]],
+    case_fields: Mapping[str, Any] | None = None,
+    **fields: Any,
+) -> Decision:
     """Store a draft for people of one unit, each given as name, post and citation."""
     entry = registrar.database.case_queries.list_chain_entries(f"nomination:2023.vhxh.so-y-te.{MERIT}")[0].entry
     like = registrar.database.case_queries.get_nomination(f"2023.vhxh.so-y-te.{MERIT}")
