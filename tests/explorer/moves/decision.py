@@ -32,6 +32,8 @@ def list_drafts(world):
         draft = replace(BLANK, id=str(world.now.date()), kind=kind, recipients=recipients)
         request = requests.Draft(STANDING_OFFICER, named=requests.NamedCases(waiting))
         yield by_user(replace(draft, review=world.review), request, "decision")
+    if any(case.is_to_be_redrafted for case in world.list_cases("decision")):
+        return  # it is given up first, so that returned drafts do not pile up
     if main.stage is NominationStage.AWARDED and (grant := world.cases.get(f"decision:{main.decision_id}")):
         request = requests.Draft(STANDING_OFFICER, named=requests.NamedCases((main,), grant))
         yield by_user(_build_change(world, grant, DecisionKind.CORRECT), request, "correction")
