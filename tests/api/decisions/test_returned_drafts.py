@@ -184,7 +184,7 @@ async def test_a_cancellation_that_is_sent_back_can_be_drafted_again_or_given_up
     assert "Không dự thảo lại" in page.words  # "Not to be drafted again"
     assert "cancel_decision" not in page.acts
     for url in (path, f"{path}/recipients", "/decisions?stage=sent_back"):
-        assert "thu hồi" not in (await open_page(client, url)).words  # "to be recovered"
+        assert "thu hồi" not in (await open_page(client, url)).words  # "recovery"
     assert "3800000" not in (await client.get("/decisions.csv?stage=sent_back")).text
     office = await sign_in_client(client, STANDING_BODY)
     assert read_problem(await office.post_act(f"{path}/abandonment", {"reason": "Lần hai"}))[1] == "not_called_for"
@@ -296,3 +296,13 @@ async def test_a_cancellation_is_not_called_the_new_draft_of_a_correction(own_pr
 
     await wait_for_stage(client, [case_id], "in_recovery")
     assert "chưa phải làm gì" not in (await open_as(client, UNIT, f"/nominations/{case_id}")).words  # "nothing to do"
+
+
+async def test_a_correction_does_not_end_the_task_to_draft_a_cancellation_again(own_province):
+    client = own_province.client
+    grant_path, (case_id,) = await grant(client, "Hà Văn Hung")
+    body = CHANGE | GROUND | {"nomination_ids": [case_id]}
+    path = f"/decisions/{await act_as(client, STANDING_BODY, f'{grant_path}/cancellations', **body)}"
+    await act_as(client, SIGNER, f"{path}/sending-back", reason="Bổ sung kết luận thanh tra")
+    await issue_change(client, f"{grant_path}/corrections", names={case_id: "Hà Văn Hưng"})
+    assert [task["act"] for task in await list_own(client, STANDING_BODY, "/tasks", path)] == ["cancel_award"]

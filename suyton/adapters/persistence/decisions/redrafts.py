@@ -15,7 +15,7 @@ from suyton.domain.audit import Entry
 from suyton.domain.case_references import parse_chain
 from suyton.domain.decision.corrections import apply_later_decisions
 from suyton.domain.decision.procedure import DecisionStage
-from suyton.domain.decision.state import Decision, Recipient
+from suyton.domain.decision.state import Decision, DecisionKind, Recipient
 from suyton.domain.nomination.history.entry_causes import find_causing_chain_id
 from suyton.domain.nomination.procedure import NominationAct, NominationStage, list_audit_tags
 from suyton.domain.nomination.state import Nomination
@@ -114,7 +114,8 @@ def _map_next_amendment_ids(session: Session, draft: Decision) -> Mapping[str, s
     nomination_ids = {recipient.nomination_id for recipient in draft.current_recipients}
     successor_ids: dict[str, str] = {}
     for later_draft in session.scalars(query.order_by(DecisionRow.drafted_at)):
-        if later_draft.is_taken_back:
+        is_replacement = later_draft.kind in {draft.kind, DecisionKind.CANCEL}  # a correction replaces no cancellation
+        if later_draft.is_taken_back or not is_replacement:
             continue
         for recipient in later_draft.recipients:
             if recipient.nomination_id in nomination_ids:
