@@ -148,6 +148,8 @@ async def test_a_correction_that_is_sent_back_is_a_task_until_it_is_drafted_agai
     (task,) = await list_own(client, STANDING_BODY, "/tasks", old_path)
     assert (task["act"], task["href"]) == ("correct", f"/api/v1{grant_path}/corrections")
 
+    assert "Dự thảo đã bị trả lại" in (await open_as(client, STANDING_BODY, "/tasks?act=correct")).words  # "sent back"
+
     form_url = f"{grant_path}/corrections?sent_back={old_id}"
     assert form_url in (await open_as(client, STANDING_BODY, old_path)).links
     new_page = await confirm(client, (await open_page(client, form_url)).form("correct_decision"), {})
