@@ -18,7 +18,7 @@ pytestmark = [pytest.mark.exhaustive, needs_chromium]
 POSTS = (
     ["Công chức Tư pháp - Hộ tịch"] * 5
     + ["Giáo viên Trường Mầm non"] * 4
-    + [f"Trưởng thôn {letter}" for letter in "ABC"]
+    + [f"Trưởng nhóm {letter}" for letter in "ABC"]
 )
 AWARDS = ["Bằng khen của Chủ tịch UBND tỉnh", "Bằng khen của Chủ tịch UBND tỉnh", "Lao động tiên tiến"] * 4
 NAMES = ["An", "Bích", "Cường", "Dung", "Đức", "Én", "Giáp", "Hoa", "Khánh", "Lan", "Minh", "Nga"]
