@@ -1,4 +1,4 @@
-"""The route that searches the audit log."""
+"""The routes that search the audit log, and that give the result of its last check."""
 
 import re
 from typing import Annotated
@@ -10,13 +10,19 @@ from api.routes.paging import RequestedPage
 from api.routes.read_dependencies import CallerVisibility, narrow_to_case
 from api.schemas import examples
 from api.schemas.responses import Listed
-from api.web.container import CaseQueriesDep
-from api.web.openapi_responses import describe_list
+from api.services.visibility import check_visible, may_see_service_health
+from api.web.auth.authentication import SignedIn
+from api.web.container import CaseQueriesDep, DatabaseDep
+from api.web.openapi_responses import describe, describe_list
 from api.web.route_classes import JsonRoute
 from suyton.adapters.persistence.history.entry_filters import HistoryFilter
-from suyton.domain.audit import SealedEntry
+from suyton.adapters.persistence.transactions import require_found
+from suyton.domain import errors
+from suyton.domain.audit import SealedEntry, Verification
 
 router = APIRouter(tags=["work"], route_class=JsonRoute)
+
+_EXAMPLE_CHECK = Verification("verify-2024-01-05", examples.AT, examples.AT, chains=1250, broken=0)
 
 
 def _restore_plus_sign(text: str) -> str:
@@ -72,3 +78,18 @@ def search_audit_log(
     corrected or annulled. In such an entry, `signature` names the signer.
     """
     return Listed.from_page(queries.list_audit_entries(filters, page.cursor, page.limit))
+
+
+@router.get(
+    "/history/last-check",
+    name="last_check",
+    summary="The last check of the audit log",
+    responses=describe(_EXAMPLE_CHECK, errors.Unknown),
+)
+def get_last_log_check(caller: SignedIn, database: DatabaseDep) -> Verification:
+    """Get the result of the last check of the whole log, which is intact if `broken` is 0.
+
+    Only auditors and administrators may read it. Before the first check, the answer is 404.
+    """
+    check_visible(may_see_service_health(caller.actor, caller.at), "log", "last-check")
+    return require_found(next(iter(database.verifications.list_latest_results()), None), "log", "last-check")
