@@ -28,6 +28,7 @@ MISSING_INPUT_CODES = {"request_invalid", "idempotency_key_missing", "reason_mis
 """The problem codes that refuse an incomplete request."""
 EVENT_STREAM = f"{API}/events/stream"
 WITHOUT_SEED_DATA = {
+    "/history/last-check",
     "/certificates/{fingerprint}/test-page",
     "/decisions/{decision_id}/drawn/{kind}",
     "/exemplars/{exemplar_id}",

@@ -3,11 +3,8 @@
 The tests start from the cases of tests/seed-data.md, where `d-0` is issued as 01/QĐ-UBND and `d-1` awaits its signature.
 """
 
-from datetime import UTC, datetime
-
 import pytest
 
-from suyton.domain.audit import Verification
 from tests.api.callers import read_problem, sign_in_client
 from tests.factories.populated import populate
 from tests.support.in_process import build_app, open_http_client
@@ -59,12 +56,12 @@ async def test_the_feed_can_start_from_now(client):
     assert (await auditor.read("/events", after=batch["reached"]))["items"] == []
 
 
-async def test_an_auditor_reads_the_last_check_of_the_log(client, sqlite_database, monkeypatch):
+async def test_an_auditor_reads_the_last_check_of_the_log(client, sqlite_database):
     auditor = await sign_in_client(client, "kiem-toan")
     assert read_problem(await auditor.get("/history/last-check")) == (404, "unknown")
 
-    now = datetime.now(UTC)
-    result = Verification("run-1", now, now, chains=40, broken=0)
-    monkeypatch.setattr(sqlite_database.verifications, "list_latest_results", lambda: (result,))
-    assert (await auditor.read("/history/last-check"))["chains"] == 40
+    result = sqlite_database.verifications.verify("nightly")
+    last_check = await auditor.read("/history/last-check")
+    assert (last_check["id"], last_check["broken"]) == (result.id, 0)
+    assert last_check["chains"] > 0
     assert (await (await sign_in_client(client, "so-noi-vu")).get("/history/last-check")).status_code == 404
