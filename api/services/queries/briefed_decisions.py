@@ -87,7 +87,8 @@ def load_briefed_decisions(
     briefed_decisions = {}
     for stored_decision, priced_decision in zip(stored_decisions, priced_decisions, strict=True):
         if briefing := briefings_by_id.get(stored_decision.id):
-            signer = get_actor(stored_decision.signer_id)
+            signer_id = stored_decision.signer_id
+            signer = reader.actor if reader.actor.account_id == signer_id else get_actor(signer_id)
             warnings = list_decision_warnings(database, sources, stored_decision, priced_decision, signer, reader.at)
             decision = _with_briefed_names(priced_decision, briefing)
             briefed_decisions[decision.id] = BriefedDecision(decision, briefing, tuple(warnings))
