@@ -39,7 +39,7 @@ class ParsedSearch:
 
     @property
     def names_award_year(self) -> bool:
-        """Whether the year is expressly called the award's, as in “năm xét 2026”."""
+        """Return whether the year is expressly called the award's, as in “năm xét 2026”."""
         year_words = split_into_words(" ".join(self.list_phrases(("year",))))
         return bool(_find_phrase_before(year_words, len(year_words) - 1, _AWARD_YEAR_NOUNS))
 

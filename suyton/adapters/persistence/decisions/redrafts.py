@@ -105,7 +105,7 @@ def _map_next_draft_ids(session: Session, draft: Decision) -> Mapping[str, str]:
 
 
 def _map_next_amendment_ids(session: Session, draft: Decision) -> Mapping[str, str]:
-    """Map each nomination of a correction or cancellation to the first such draft since that names it, and was not withdrawn."""
+    """Map each nomination of a correction or cancellation to the draft that replaces it for that nomination."""
     query = select(DecisionRow.state).where(
         DecisionRow.refers_to == draft.refers_to,
         DecisionRow.drafted_at >= draft.stage_since,
