@@ -4,7 +4,10 @@ The tests start from the cases of tests/seed-data.md, where `d-0` is issued as 0
 """
 
 import pytest
+from sqlalchemy import update
 
+from suyton.adapters.persistence.tables.audit_log import TaskRow
+from suyton.domain.task import TaskAct
 from tests.api.callers import read_problem, sign_in_client
 from tests.factories.populated import populate
 from tests.support.in_process import build_app, open_http_client
@@ -26,6 +29,20 @@ async def test_tasks_are_filtered_by_act_and_lateness(client):
     assert 0 < len(appraisals) < len(tasks)
     assert await office.read_list("/tasks", act="pass_appraisal") == appraisals
     assert await office.read_list("/tasks", late=True) == [task for task in tasks if task["late"]] != tasks
+
+
+async def test_an_unknown_act_is_refused_with_the_acts_that_a_task_can_have(client):
+    office = await sign_in_client(client, "so-noi-vu")
+    response = await office.get("/tasks", act="convene")
+    assert read_problem(response) == (422, "request_invalid")
+    assert all(act in response.json()["detail"] for act in TaskAct)
+
+
+async def test_a_stored_task_with_an_unlisted_act_is_still_shown(client, sqlite_database):
+    with sqlite_database.engine.begin() as connection:
+        connection.execute(update(TaskRow).filter_by(act="pass_appraisal").values(act="unlisted"))
+    office = await sign_in_client(client, "so-noi-vu")
+    assert "unlisted" in {task["act"] for task in await office.read_list("/tasks")}
 
 
 async def test_a_task_has_the_body_of_its_next_act(client):
