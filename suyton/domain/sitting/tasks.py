@@ -12,6 +12,7 @@ from suyton.domain.sitting.tie_breaking import is_second_ballot_due, list_tie_br
 from suyton.domain.sitting.vote_entitlement import list_seats_owing_opinion
 from suyton.domain.task import Task
 from suyton.domain.units.organisation import Council, Seat
+from suyton.domain.working_days import end_of_day, to_local_date
 
 
 def list_open_tasks(sitting: Sitting, council: Council | None = None) -> tuple[Task, ...]:
@@ -49,7 +50,9 @@ def _make_opening_task(sitting: Sitting) -> Task:
         act = SittingAct.ENTER_PAPER_COUNT
     else:
         act = SittingAct.RECORD_PRESENCE
-    return _make_secretary_task(sitting, act, due_at=sitting.attendance_due_at)
+    # Attendance is recorded once the sitting has begun, so it is in time on that whole day.
+    due_at = sitting.attendance_due_at and end_of_day(to_local_date(sitting.attendance_due_at))
+    return _make_secretary_task(sitting, act, due_at)
 
 
 def _list_tie_tasks(sitting: Sitting, council: Council | None) -> tuple[Task, ...]:

@@ -1,5 +1,6 @@
 """The audit entries of a ballot: the system's acts on it, and each voter's cast."""
 
+from dataclasses import replace
 from datetime import datetime
 
 from sqlalchemy.orm import Session
@@ -11,6 +12,7 @@ from suyton.adapters.persistence.audit.log import (
 )
 from suyton.adapters.persistence.cases.ballot_locks import LockedBox, find_owner_bloc_id, format_ballot_chain_name
 from suyton.adapters.persistence.cases.ballot_tasks import get_voter_unit_or_ballot_owner
+from suyton.adapters.persistence.queries.tasks import read_case_tasks
 from suyton.adapters.persistence.tables.ballots import BallotRow
 from suyton.domain import errors
 from suyton.domain.audit import IN_PLACE_OF_FACT, Entry, SealedEntry
@@ -25,13 +27,16 @@ from suyton.domain.ballot.published_count import (
     build_ballot_receipt,
 )
 from suyton.domain.roles_and_permissions import SYSTEM_ACTOR, Actor, Role
+from suyton.domain.waits.recorded_tasks import AWAITS_FACT, serialize_tasks
 
 OPEN_STAGE, CLOSED_STAGE, COUNTED_STAGE, VOID_STAGE = (stage.value for stage in BallotStage)
 
 
 def append_ballot_entry(session: Session, row: BallotRow, entry: Entry) -> None:
-    """Append an audit entry to the chain of a ballot whose row is already locked."""
+    """Append an entry, which lists the voters' open tasks, to the chain of a ballot whose row is already locked."""
     head = lock_audit_chain(session, entry.chain)
+    tasks = read_case_tasks(session, entry.chain) if entry.stage_to == OPEN_STAGE else ()
+    entry = replace(entry, facts={**entry.facts, AWAITS_FACT: serialize_tasks(tasks)})
     append_audit_entry(session, head, entry, build_bloc_audit_filter_keys(session, row.owner))
 
 

@@ -7,7 +7,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.audit.log import insert_notice, lock_audit_chain
-from suyton.adapters.persistence.cases.stored_tasks import replace_tasks
+from suyton.adapters.persistence.cases.task_chain import replace_tasks_without_act
 from suyton.adapters.persistence.organisation.unit_histories import read_unit_endings
 from suyton.adapters.persistence.tables.audit_log import TaskRow
 from suyton.adapters.persistence.tables.cases import RoundRow
@@ -64,6 +64,6 @@ class RoundTasks(Queries):
                 current_round = mark_ended_members(
                     session, session.get_one(RoundRow, round_.id).state, to_local_date(at)
                 )
-                replace_tasks(session, round_.chain, list_open_tasks(current_round))
+                replace_tasks_without_act(session, round_.chain, list_open_tasks(current_round), at)
                 for notice in RoundNotices(current_round, at).list_passed_on_checks():
                     insert_notice(session, notice)

@@ -7,7 +7,7 @@ from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.accounts.council_membership import find_council_for_tie
 from suyton.adapters.persistence.audit.log import insert_notices, lock_audit_chain
-from suyton.adapters.persistence.cases.stored_tasks import replace_tasks
+from suyton.adapters.persistence.cases.task_chain import replace_tasks_without_act
 from suyton.adapters.persistence.tables.audit_log import TaskRow
 from suyton.adapters.persistence.tables.cases import SittingRow
 from suyton.adapters.persistence.transactions import Queries
@@ -46,4 +46,5 @@ class SittingTasks(Queries):
         with self._transactions.open_write_session() as session:
             lock_audit_chain(session, sitting.chain)
             current_sitting = session.get_one(SittingRow, sitting.id).state
-            replace_tasks(session, sitting.chain, derive_tasks_and_announce_tie(session, current_sitting, at))
+            tasks = derive_tasks_and_announce_tie(session, current_sitting, at)
+            replace_tasks_without_act(session, sitting.chain, tasks, at)

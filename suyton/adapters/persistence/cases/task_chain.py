@@ -1,0 +1,109 @@
+"""Records on a case's task chain what happens to its tasks without an act."""
+
+from collections.abc import Sequence
+from datetime import datetime
+
+from sqlalchemy import ColumnElement, func, select
+from sqlalchemy.orm import Session, aliased
+
+from suyton.adapters.persistence.audit.log import (
+    AuditFilterKeys,
+    append_entry_after_head,
+    find_entry_by_key,
+    lock_chain_head,
+)
+from suyton.adapters.persistence.cases.stored_tasks import replace_tasks
+from suyton.adapters.persistence.queries.tasks import (
+    IS_INVITATION,
+    TASK_COLUMNS,
+    build_task,
+    extract_case_type,
+    match_tasks_whose_time_has_come,
+    read_case_tasks,
+)
+from suyton.adapters.persistence.tables.audit_log import EntryRow, TaskRow
+from suyton.adapters.persistence.transactions import Queries
+from suyton.domain.task import Task
+from suyton.domain.waits.derivation import CASE_TYPES_WITH_WAITS
+from suyton.domain.waits.recorded_tasks import (
+    DEADLINE_MISSED_TAG,
+    TASK_CHAIN_PREFIX,
+    TASK_READY_TAG,
+    TASKS_CHANGED_TAG,
+    build_task_chain,
+    build_task_chain_entry,
+    get_case_chain,
+    parse_tasks,
+    serialize_tasks,
+)
+
+_case_task = aliased(TaskRow)
+_DEADLINE_BY_TAG = {
+    DEADLINE_MISSED_TAG: TaskRow.until,
+    TASK_READY_TAG: select(func.max(_case_task.until)).where(_case_task.subject == TaskRow.subject).scalar_subquery(),
+}
+"""An event is recorded once for its case and this deadline. An extension makes a task wait for its time again."""
+
+_TasksByChainAndKey = dict[tuple[str, str], list[Task]]
+
+
+class TaskWatch(Queries):
+    """Records each missed deadline, and each task whose time has come, once however many processes watch."""
+
+    def record_time_events(self, now: datetime) -> None:
+        is_watched = extract_case_type(TaskRow.subject).in_(CASE_TYPES_WITH_WAITS) & ~IS_INVITATION
+        self._record_new_events(DEADLINE_MISSED_TAG, is_watched & (TaskRow.until < now), now)
+        self._record_new_events(TASK_READY_TAG, match_tasks_whose_time_has_come(now), now)
+
+    def _record_new_events(self, tag: str, condition: ColumnElement[bool], now: datetime) -> None:
+        task_chains_query = select(TASK_CHAIN_PREFIX + TaskRow.subject).where(condition)
+        entries_query = select(EntryRow.chain, EntryRow.key).where(EntryRow.chain.in_(task_chains_query))
+        with self._transactions.open_read_session() as session:
+            recorded_keys = {(get_case_chain(chain), key) for chain, key in session.execute(entries_query)}
+            new_keys = _group_tasks_by_event(session, tag, condition).keys() - recorded_keys
+
+        for chain in sorted({chain for chain, _ in new_keys}):
+            with self._transactions.open_write_session() as session:
+                lock_chain_head(session, chain)  # an act may have ended the tasks meanwhile
+                _record_once(session, tag, condition & (TaskRow.subject == chain), now)
+
+
+def record_missed_deadlines(session: Session, chain: str, at: datetime) -> None:
+    """Record a case's missed deadlines before its tasks are replaced, in case the watch has not seen them yet."""
+    _record_once(session, DEADLINE_MISSED_TAG, (TaskRow.subject == chain) & (TaskRow.until < at) & ~IS_INVITATION, at)
+
+
+def replace_tasks_without_act(session: Session, chain: str, tasks: Sequence[Task], at: datetime) -> None:
+    """Replace a case's tasks after a change elsewhere, such as its signer's leaving, and record any difference."""
+    old_tasks = read_case_tasks(session, chain)
+    if set(parse_tasks(serialize_tasks(old_tasks))) != set(parse_tasks(serialize_tasks(tasks))):
+        record_missed_deadlines(session, chain, at)
+        next_sequence = lock_chain_head(session, build_task_chain(chain)).length + 1
+        _append(session, chain, tag=TASKS_CHANGED_TAG, key=str(next_sequence), tasks=tasks, at=at)
+    replace_tasks(session, chain, tasks)
+
+
+def _group_tasks_by_event(session: Session, tag: str, condition: ColumnElement[bool]) -> _TasksByChainAndKey:
+    tasks_by_event: _TasksByChainAndKey = {}
+    query = select(TASK_COLUMNS, _DEADLINE_BY_TAG[tag]).where(condition).order_by(TaskRow.id)
+    for columns, deadline in session.execute(query):
+        task = build_task(columns)
+        key = f"{tag}:{deadline.isoformat()}" if deadline else tag
+        tasks_by_event.setdefault((task.subject, key), []).append(task)
+    return tasks_by_event
+
+
+def _record_once(session: Session, tag: str, condition: ColumnElement[bool], at: datetime) -> None:
+    for (chain, key), tasks in _group_tasks_by_event(session, tag, condition).items():
+        if find_entry_by_key(session, build_task_chain(chain), key) is None:
+            _append(session, chain, tag=tag, key=key, tasks=tasks, at=at)
+
+
+def _append(session: Session, chain: str, *, tag: str, key: str, tasks: Sequence[Task], at: datetime) -> None:
+    last_entry_query = select(EntryRow).filter_by(chain=chain).order_by(EntryRow.sequence.desc()).limit(1)
+    last_entry = session.scalars(last_entry_query).one()
+    unit_id = last_entry.unit_id if last_entry.noun == "nomination" else None  # a round's entry has its author's unit
+    filter_keys = AuditFilterKeys(unit_id, last_entry.bloc_id, last_entry.award_id)
+
+    entry = build_task_chain_entry(chain, last_entry.stage_to, tag=tag, key=key, tasks=tasks, at=at)
+    append_entry_after_head(session, lock_chain_head(session, entry.chain), entry, filter_keys)

@@ -1,0 +1,218 @@
+"""Derive from a case's audit entries what it waited for, for how long, and whether that was late.
+
+A wait runs from the entry that first names a task and its deadline to the first entry that does not. Holds, returns,
+undos and extensions need no code here, because each changes the task or its deadline.
+"""
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from datetime import date, datetime
+from enum import StrEnum
+from typing import NamedTuple
+
+from suyton.domain.audit import Entry, SignatureStatus
+from suyton.domain.ballot.ballot import BallotStage
+from suyton.domain.ballot.paper_count import PAPER_COUNT_FACT
+from suyton.domain.case_references import get_ballot_owner_chain
+from suyton.domain.decision.procedure import ISSUED_ON_PAPER, STAGES_BEFORE_ISSUE
+from suyton.domain.decision.recorded_signatures import find_last_signature_correction, read_recorded_signature
+from suyton.domain.nomination.history.entry_causes import find_causing_chain_id
+from suyton.domain.nomination.procedure import CLOSED_STAGES, NominationStage
+from suyton.domain.roles_and_permissions import Role
+from suyton.domain.round.procedure import RoundStage
+from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.sitting.procedure import SittingStage
+from suyton.domain.task import TaskAct
+from suyton.domain.waits.recorded_tasks import AWAITS_FACT, RecordedTask, parse_tasks
+from suyton.domain.working_days import count_working_days, end_of_day, to_local_date
+
+DeadlinesByDay = Mapping[date, datetime | None]
+"""A case's earliest deadline at the end of each day on which it changed."""
+
+_OPEN_STAGES_BY_CASE_TYPE = {
+    "nomination": frozenset(NominationStage) - CLOSED_STAGES,
+    "round": frozenset(RoundStage) - {RoundStage.REPORTED},
+    "sitting": frozenset(SittingStage) - {SittingStage.CONCLUDED, SittingStage.CANCELLED},
+    "decision": frozenset(STAGES_BEFORE_ISSUE),
+}
+CASE_TYPES_WITH_WAITS = tuple(_OPEN_STAGES_BY_CASE_TYPE)
+
+
+class WaitSource(StrEnum):
+    """What is known of a wait.
+
+    `entry`: the audit log has its task and deadline. `day_end`: its entry is older than 2.0.0 or was erased, so only
+    the case's earliest deadline at the end of that day is known. `none`: not even that was recorded.
+    """
+
+    ENTRY = "entry"
+    DAY_END = "day_end"
+    NONE = "none"
+
+
+@dataclass(frozen=True)
+class Wait:
+    """A time during which a case waited for one task, with one deadline."""
+
+    task: RecordedTask | None
+    """None if a nomination waited for its round, sitting or decision, or if the task was not recorded."""
+    due_at: datetime | None
+    source: WaitSource
+    start: Entry
+    end: Entry | None = None
+    paper_date: date | None = None
+    """The date of the signed paper whose entry ended the wait."""
+    list_chain: str | None = None
+    """The round, sitting or decision whose act brought the nomination to its stage."""
+
+    @property
+    def stage(self) -> str:
+        return self.start.stage_to
+
+    @property
+    def is_side_task(self) -> bool:
+        return self.task is not None and _is_side_task(self.task)
+
+    def is_late(self, now: datetime) -> bool | None:
+        """Return whether the deadline passed during this wait; None without a known deadline."""
+        if self.due_at is None:
+            return None
+        if self.end and self.start.case_type == "ballot":  # the deadline itself ends a vote
+            return False
+        return is_after_deadline(self.due_at, self.end.at if self.end else now, self.paper_date)
+
+    def count_working_days(self, now: datetime, rulebook: Rulebook) -> int:
+        ended_at = self.end.at if self.end else now
+        done_at = end_of_day(self.paper_date) if self.paper_date else ended_at
+        return count_working_days(self.start.at, done_at, rulebook)
+
+    def overlaps(self, other: "Wait") -> bool:
+        has_begun = other.end is None or self.start.at <= other.end.at
+        has_not_ended = self.end is None or other.start.at <= self.end.at
+        return has_begun and has_not_ended
+
+
+def is_after_deadline(due_at: datetime, at: datetime, paper_date: date | None) -> bool:
+    """Return whether an act at ``at`` is late. If it enters a signed paper, the paper's date counts."""
+    is_signed_in_time = paper_date is not None and paper_date <= to_local_date(due_at)
+    return due_at < at and not is_signed_in_time
+
+
+def find_paper_date(entry: Entry, case_entries: Sequence[Entry]) -> date | None:
+    """Find the date of the signed decision or the minutes that an entry enters, as it was last corrected."""
+    if entry.tag.endswith(":paper_count:entered") and PAPER_COUNT_FACT in entry.facts:
+        return to_local_date(datetime.fromisoformat(entry.facts[PAPER_COUNT_FACT]))
+    if entry.tag != ISSUED_ON_PAPER:
+        return None
+    signature = read_recorded_signature(find_last_signature_correction(entry, case_entries), case_entries)
+    return None if signature.status is SignatureStatus.ANNULLED else signature.dated_on
+
+
+class _Awaited(NamedTuple):
+    """What tells a wait from the case's other waits."""
+
+    task: RecordedTask | None
+    due_at: datetime | None
+    source: WaitSource
+    stage: str | None = None
+    """Set only without a task. A task may outlast its stage, as a complaint's does."""
+
+
+def list_waits(entries: Sequence[Entry], deadlines_by_day: DeadlinesByDay) -> list[Wait]:
+    """List the waits of one case in the order in which they began."""
+    if entries and entries[0].case_type == "ballot":
+        return [_build_ballot_wait(entries)]
+
+    waits: list[Wait] = []
+    open_positions: dict[_Awaited, int] = {}
+    list_chain = None
+    for entry, awaited_after in _list_changes(entries, deadlines_by_day):
+        if entry.stage_to != entry.stage_from:
+            list_chain = find_causing_chain_id(entry) or None
+
+        for awaited in open_positions.keys() - awaited_after:
+            position = open_positions.pop(awaited)
+            waits[position] = _end_wait(waits[position], entry, awaited_after, entries)
+        for awaited in awaited_after:
+            if awaited not in open_positions:
+                open_positions[awaited] = len(waits)
+                waits.append(Wait(awaited.task, awaited.due_at, awaited.source, entry, list_chain=list_chain))
+    return waits
+
+
+def _end_wait(wait: Wait, entry: Entry, awaited_after: Iterable[_Awaited], case_entries: Sequence[Entry]) -> Wait:
+    if wait.task is None:
+        return Wait(None, wait.due_at, wait.source, wait.start, entry, list_chain=wait.list_chain)
+
+    # A deadline that had passed when it was set, and was then replaced, was a slip, such as a wrong day of receipt.
+    due_at = wait.due_at
+    if due_at and due_at < wait.start.at:
+        goes_on = any(awaited.task == replace(wait.task, due_at=awaited.due_at) for awaited in awaited_after)
+        due_at = None if goes_on else due_at
+    paper_date = find_paper_date(entry, case_entries)
+    return Wait(wait.task, due_at, wait.source, wait.start, entry, paper_date, wait.list_chain)
+
+
+def _list_changes(entries: Sequence[Entry], deadlines_by_day: DeadlinesByDay) -> Iterator[tuple[Entry, list[_Awaited]]]:
+    """Yield each entry of which it is known what the case waited for after it."""
+    older_entries = []
+    for entry in entries:
+        if AWAITS_FACT in entry.facts:
+            break
+        older_entries.append(entry)
+
+    for position, entry in enumerate(older_entries):
+        if not _leaves_stage_that_day(entry, entries[position + 1 :]):
+            yield entry, _read_day_end(entry, deadlines_by_day)
+        elif entry.stage_to != entry.stage_from:
+            yield entry, _read_day_end(entry, {})
+
+    for entry in entries[len(older_entries) :]:
+        if AWAITS_FACT in entry.facts:
+            yield entry, _read_recorded_tasks(entry)
+
+
+def _read_recorded_tasks(entry: Entry) -> list[_Awaited]:
+    # Nobody waits for a unit that is invited to propose.
+    tasks = [task for task in parse_tasks(entry.facts[AWAITS_FACT]) if task.act is not TaskAct.PROPOSE]
+    awaited = [_Awaited(task, task.due_at, WaitSource.ENTRY) for task in tasks]
+
+    is_open_nomination = entry.chain.startswith("nomination:") and entry.stage_to not in CLOSED_STAGES
+    if is_open_nomination and all(map(_is_side_task, tasks)):
+        return [_Awaited(None, None, WaitSource.ENTRY, entry.stage_to), *awaited]
+    return awaited
+
+
+def _read_day_end(entry: Entry, deadlines_by_day: DeadlinesByDay) -> list[_Awaited]:
+    """Read what a case waited for after an entry that is older than 2.0.0, or was erased."""
+    entry_day = to_local_date(entry.at)
+    snapshot_day = max((day for day in deadlines_by_day if day <= entry_day), default=None)
+    due_at = deadlines_by_day[snapshot_day] if snapshot_day else None
+
+    is_open = entry.stage_to in _OPEN_STAGES_BY_CASE_TYPE[entry.case_type]
+    if not is_open and due_at is None:  # a closed nomination may wait for the answer to a complaint
+        return []
+    return [_Awaited(None, due_at, WaitSource.DAY_END if snapshot_day else WaitSource.NONE, entry.stage_to)]
+
+
+def _leaves_stage_that_day(entry: Entry, later_entries: Iterable[Entry]) -> bool:
+    next_move = next((later for later in later_entries if later.stage_to != entry.stage_to), None)
+    return next_move is not None and to_local_date(next_move.at) <= to_local_date(entry.at)
+
+
+def _is_side_task(task: RecordedTask) -> bool:
+    """Return whether a nomination has this task beside that of its stage."""
+    return task.role is Role.AGENCY_OFFICER or task.act in {TaskAct.CLOSE_CONSULTATION, TaskAct.ANSWER_COMPLAINT}
+
+
+def _build_ballot_wait(entries: Sequence[Entry]) -> Wait:
+    """Build a ballot's one wait, which names the voters' role and no voter."""
+    opening = entries[0]
+    deadlines = [entry.facts.get("until") or entry.facts.get("closes_at") for entry in entries]
+    due_at = datetime.fromisoformat([deadline for deadline in deadlines if deadline][-1])
+    closing = next((entry for entry in entries if entry.stage_to != BallotStage.OPEN), None)
+
+    task = None
+    if voting_tasks := parse_tasks(opening.facts.get(AWAITS_FACT, "[]")):
+        task = replace(voting_tasks[0], scope_id=get_ballot_owner_chain(opening.chain), account_id=None, due_at=due_at)
+    return Wait(task, due_at, WaitSource.ENTRY, opening, closing)
