@@ -5,7 +5,7 @@ second chain, the case's task chain, so that it neither outdates a form nor bloc
 """
 
 import json
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 from dataclasses import dataclass
 from datetime import UTC, datetime
 from functools import lru_cache
@@ -36,6 +36,14 @@ class RecordedTask:
     account_id: str | None
     """The one person who has the task; null if anybody with the role there may do it."""
     due_at: datetime | None
+
+
+def may_see_task(task: RecordedTask, *, may_read_unit: bool, agency_ids: Collection[str]) -> bool:
+    """Return whether a reader of a nomination may know of its task; which agency was consulted is not for all.
+
+    ``may_read_unit`` holds for the central offices and the nominating unit. ``agency_ids`` are the reader's own.
+    """
+    return task.role is not Role.AGENCY_OFFICER or may_read_unit or task.scope_id in agency_ids
 
 
 def serialize_tasks(tasks: Iterable[Task]) -> str:
