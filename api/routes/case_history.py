@@ -1,26 +1,58 @@
-"""The history of a round, a sitting or a decision."""
+"""The history of a round, a sitting or a decision, and the waits of all cases."""
 
 from collections.abc import Callable
+from datetime import UTC, datetime
 from typing import Annotated
 
-from fastapi import APIRouter, Path
+from fastapi import APIRouter, Path, Query
 
-from api.routes.paging import OptionalPage, paginate_list
-from api.routes.read_dependencies import CallerVisibility, CaseQueriesAsOf
+from api.routes.paging import OptionalPage, RequestedPage, paginate_list
+from api.routes.read_dependencies import CallerVisibility, CaseQueriesAsOf, narrow_to_case
 from api.schemas import examples
+from api.schemas.fields import Year
 from api.schemas.responses import Listed
-from api.services.visibility import get_visible_decision, get_visible_round, get_visible_sitting
+from api.services.visibility import get_visible_decision, get_visible_nomination, get_visible_round, get_visible_sitting
+from api.services.waits import WaitLists, WaitShown
+from api.web.auth.authentication import SignedIn
+from api.web.container import DatabaseDep, RulebooksDep
 from api.web.openapi_responses import describe_list
 from api.web.route_classes import JsonRoute
+from api.web.validation_errors import build_validation_error
 from suyton.adapters.persistence.case_queries import CaseQueries, StoredCase
+from suyton.adapters.persistence.history.entry_filters import HistoryFilter
+from suyton.adapters.persistence.paging import Page
 from suyton.adapters.persistence.queries.visibility import Visibility
 from suyton.domain.audit import SealedEntry
+from suyton.domain.case_references import parse_chain
+from suyton.domain.endpoint_declaration import EXAMPLE_ID
 from suyton.domain.errors import Unknown
+from suyton.domain.roles_and_permissions import Role
+from suyton.domain.task import TaskAct
+from suyton.domain.waits.derivation import WaitSource
 
 router = APIRouter(route_class=JsonRoute)
 
+_FIND_CASE_BY_TYPE: dict[str, Callable[[CaseQueries, Visibility, str], StoredCase]] = {
+    "nomination": get_visible_nomination,
+    "round": get_visible_round,
+    "sitting": get_visible_sitting,
+    "decision": get_visible_decision,
+}
+_EXAMPLE_WAIT = WaitShown(
+    case=f"nomination:{EXAMPLE_ID}",
+    stage="in_appraisal",
+    act=TaskAct.PASS_APPRAISAL,
+    role=Role.STANDING_OFFICER,
+    scope_id="so-noi-vu",
+    since=examples.AT,
+    due_at=datetime(2024, 1, 25, 10, tzinfo=UTC),
+    working_days=4,
+    late=False,
+    source=WaitSource.ENTRY,
+)
 
-def _add_history_route(case_type: str, find_case: Callable[[CaseQueries, Visibility, str], StoredCase]) -> None:
+
+def _add_history_route(case_type: str) -> None:
     @router.get(
         f"/{case_type}s/{{{case_type}_id}}/history",
         name="history",
@@ -35,10 +67,52 @@ def _add_history_route(case_type: str, find_case: Callable[[CaseQueries, Visibil
         page: OptionalPage,
     ) -> Listed[SealedEntry]:
         """List the case's hash-chained audit entries in order, as far as the caller may read them."""
-        case = find_case(queries, visibility, case_id)
+        case = _FIND_CASE_BY_TYPE[case_type](queries, visibility, case_id)
         return paginate_list(queries.list_chain_entries(case.chain, visibility), page)
 
 
-_add_history_route("round", get_visible_round)
-_add_history_route("sitting", get_visible_sitting)
-_add_history_route("decision", get_visible_decision)
+_add_history_route("round")
+_add_history_route("sitting")
+_add_history_route("decision")
+
+
+@router.get(
+    "/waits",
+    name="waits",
+    tags=["work"],
+    summary="Who held each case, and for how long",
+    responses=describe_list(_EXAMPLE_WAIT, Unknown),
+)
+def list_waits(
+    caller: SignedIn,
+    visibility: CallerVisibility,
+    database: DatabaseDep,
+    rulebooks: RulebooksDep,
+    page: RequestedPage,
+    case: Annotated[
+        str, Query(description="Only this nomination, round, sitting or decision: its id, or `type:id`.")
+    ] = "",
+    nomination_id: Annotated[str, Query(description="Short for `case=nomination:…`.")] = "",
+    year: Annotated[Year | None, Query(description="Only the cases of this award year.")] = None,
+    late: Annotated[bool, Query(description="Only the waits whose deadline was missed.")] = False,
+) -> Listed[WaitShown]:
+    """List finished and open waits against their deadlines, case by case and oldest first.
+
+    One case's waits come whole. A nomination's include those of its round, sittings and decisions, as far as the
+    caller may read them.
+
+    Without a case, each wait is listed once, and `page_size` counts cases. Continue while there is a `next_cursor`,
+    even after an empty page.
+    """
+    queries = database.case_queries
+    wait_lists = WaitLists(database, rulebooks, visibility, caller.at)
+    if chain := narrow_to_case(queries, HistoryFilter(), "case", case, nomination_id).chain:
+        case_type, case_id = parse_chain(chain)
+        if case_type not in _FIND_CASE_BY_TYPE:
+            raise build_validation_error(f"the type must be one of {', '.join(_FIND_CASE_BY_TYPE)}", "query", "case")
+        if year:
+            raise build_validation_error("give either a case or a year", "query")
+        waits = Page(wait_lists.list_for_case(_FIND_CASE_BY_TYPE[case_type](queries, visibility, case_id)))
+    else:
+        waits = wait_lists.list_page(year, page.cursor, page.limit)
+    return Listed(items=[wait for wait in waits.items if wait.late or not late], next_cursor=waits.next_cursor)

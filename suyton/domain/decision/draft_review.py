@@ -6,12 +6,9 @@ from datetime import date, datetime
 
 from suyton.domain import errors
 from suyton.domain.audit import Entry
-from suyton.domain.decision.procedure import CLEARED, MERIT_WORDED
+from suyton.domain.decision.procedure import CLEARED
 from suyton.domain.roles_and_permissions import Author
 from suyton.domain.units.organisation import Province, UnitHistories
-
-RESTART_TAGS = (CLEARED, MERIT_WORDED)
-"""The tags of the audit entries that `count_signing_restarts` needs."""
 
 
 @dataclass(frozen=True)

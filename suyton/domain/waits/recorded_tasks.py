@@ -38,12 +38,12 @@ class RecordedTask:
     due_at: datetime | None
 
 
-def may_see_task(task: RecordedTask, *, may_read_unit: bool, agency_ids: Collection[str]) -> bool:
-    """Return whether a reader of a nomination may know of its task; which agency was consulted is not for all.
+def may_see_task(task: RecordedTask | Entry, *, may_read_unit: bool, agency_ids: Collection[str]) -> bool:
+    """Return whether a reader of a nomination may know of a task, or of who did it. A consulted agency is hidden.
 
     ``may_read_unit`` holds for the central offices and the nominating unit. ``agency_ids`` are the reader's own.
     """
-    return task.role is not Role.AGENCY_OFFICER or may_read_unit or task.scope_id in agency_ids
+    return task.role != Role.AGENCY_OFFICER or may_read_unit or task.scope_id in agency_ids
 
 
 def serialize_tasks(tasks: Iterable[Task]) -> str:
