@@ -19,9 +19,10 @@ LISTS = {
     "so-noi-vu": (
         *("/tasks", "/nominations", "/nominations?text=so", "/sittings", "/sittings/new"),
         *("/decisions", "/decisions/new", "/history", "/notices", "/blocs", "/units", "/api/v1/nominations/overview"),
+        "/api/v1/tasks",
     ),
     "so-y-te": ("/tasks", "/nominations", "/blocs/vhxh", "/decisions", "/history"),
-    "pho-chu-tich": ("/tasks", "/signing", "/decisions"),
+    "pho-chu-tich": ("/tasks", "/signing", "/decisions", "/api/v1/tasks"),
     "kiem-toan": ("/history", "/history?noun=nomination", "/nominations"),
 }
 FEW = 1

@@ -5,7 +5,7 @@ from datetime import datetime, timedelta
 
 from api.pages.base.context import PageContext
 from api.pages.sittings.agenda_candidates import get_sitting_rulebook
-from api.pages.sittings.convening import round_to_quarter_hour
+from api.services.opening_defaults import round_to_quarter_hour
 from suyton.domain.ballot.ballot import Meeting
 from suyton.domain.sitting.attendance import compute_attendance_quorum
 from suyton.domain.sitting.state import Sitting

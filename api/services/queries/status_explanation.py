@@ -135,10 +135,10 @@ def list_tasks_and_pending_votes(queries: CaseQueries, meeting: BlocRound | Sitt
 class DeadlineSources:
     """Finds the legal clauses behind deadlines. Caches nominations for one request."""
 
-    def __init__(self, queries: CaseQueries, rulebooks: Rulebooks) -> None:
+    def __init__(self, queries: CaseQueries, rulebooks: Rulebooks, loaded_cases: Iterable[object] = ()) -> None:
         self._queries = queries
         self._rulebooks = rulebooks
-        self._cases_by_id: dict[str, Nomination] = {}
+        self._cases_by_id = {case.id: case for case in loaded_cases if isinstance(case, Nomination)}
         self._first_nomination_ids: dict[str, str] = {}
         """The id of each decision's first nomination, by decision id."""
 

@@ -3,6 +3,8 @@
 The tests start from the cases of tests/seed-data.md, where `d-0` is issued as 01/QĐ-UBND and `d-1` awaits its signature.
 """
 
+from unittest.mock import ANY
+
 import pytest
 from sqlalchemy import update
 
@@ -50,7 +52,9 @@ async def test_a_task_has_the_body_of_its_next_act(client):
     task = (await office.read_list("/tasks", act="place_on_agenda"))[0]
     case = await office.read(f"/nominations/{task['subject'].removeprefix('nomination:')}")
     (link,) = (link for link in case["next_acts"] if link["act"] == task["act"])
-    assert task["body"] == link["body"] == {"council_id": "hoi-dong-tdkt", "nomination_ids": [case["id"]]}
+    assert (
+        task["body"] == link["body"] == {"council_id": "hoi-dong-tdkt", "meets_at": ANY, "nomination_ids": [case["id"]]}
+    )
 
 
 async def test_decisions_are_filtered_by_year_stage_number_and_signer(client):
