@@ -4,6 +4,7 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 
 from suyton.domain.audit import Entry
 from suyton.domain.nomination.history.dossier_versions import list_rewordings
+from suyton.domain.waits.recorded_tasks import TASKS_FACT, parse_tasks
 from suyton.domain.working_days import HANOI
 from suyton.papers.formatting import Content
 from suyton.papers.issuing_office import IssuingOffice
@@ -32,12 +33,18 @@ def build_case_history_paper(
                 "place": str(position),
                 "at": f"{entry.at.astimezone(HANOI):%H:%M %d/%m/%Y}",
                 "who": author,
-                "what": get_label("tag", entry.tag),
+                "what": _describe_act(entry, get_label),
                 "reason": "; ".join(filter(None, (entry.reason, *_describe_changed_words(entry, get_label)))),
             }
             for position, author, entry in entries
         ],
     }
+
+
+def _describe_act(entry: Entry, get_label: Callable[[str, str], str]) -> str:
+    label = get_label("tag", entry.tag)
+    overdue_roles = [get_label("role", task.role) for task in parse_tasks(entry.facts.get(TASKS_FACT, "[]"))]
+    return f"{label} ({', '.join(dict.fromkeys(overdue_roles))})" if overdue_roles else label
 
 
 def _describe_changed_words(entry: Entry, get_label: Callable[[str, str], str]) -> Iterator[str]:

@@ -36,6 +36,7 @@ from suyton.domain.nomination.state import Nomination
 from suyton.domain.round.state import BlocRound
 from suyton.domain.rules.award_rules import Station
 from suyton.domain.sitting.state import Sitting
+from suyton.domain.waits.recorded_tasks import build_task_chain
 from suyton.domain.working_days import to_local_date
 from suyton.papers.case_history import build_case_history_paper
 from suyton.papers.year_labels import format_year_span
@@ -111,11 +112,13 @@ def _pack_case_zip(
     log = container.database.transparency_log
     chain = case.chain
     ballot_chains = [f"ballot:{ballot_id}" for ballot_id in ballot_ids]
-    proved_case = log.prove_case(chain, [*ballot_chains, *extra_chains], reader.at)
+    task_chains = [build_task_chain(case_chain) for case_chain in (chain, *extra_chains)]
+    proved_case = log.prove_case(chain, [*ballot_chains, *extra_chains, *task_chains], reader.at)
     if proved_case is None:
         raise LogUnsigned()
 
-    log_entries = log.list_entries_with_positions([chain, *extra_chains], visibility=reader.visibility.unredacted)
+    printed_chains = [chain, *extra_chains, *task_chains]
+    log_entries = log.list_entries_with_positions(printed_chains, visibility=reader.visibility.unredacted)
     names = DisplayNames(container.case_queries, container.database.accounts, to_local_date(reader.at))
     actors = ActorFormatter(container.wording, "vi", names)
     history_content = build_case_history_paper(

@@ -36,6 +36,7 @@ from suyton.domain.accounts.requests import (
 from suyton.domain.accounts.state import Person
 from suyton.domain.email_preferences import EMAIL_ADDRESS_PATTERN, EmailFrequency, EmailPreferences, EmailTopic
 from suyton.domain.roles_and_permissions import STAND_IN_ROLES
+from suyton.domain.waits.redaction import remove_tasks_hidden_from_author
 
 router = APIRouter(route_class=SnapshotRoute)
 
@@ -92,7 +93,7 @@ def _generate_own_data_json(ctx: PageContext) -> Iterator[bytes]:
     pages = iterate_pages(partial(ctx.container.database.case_queries.list_audit_entries, filters))
     yield b'"acts": ['
     for index, entry in enumerate(entry for page in pages for entry in page):
-        yield (b",\n" if index else b"\n") + to_json(entry)
+        yield (b",\n" if index else b"\n") + to_json(remove_tasks_hidden_from_author(entry))
     yield b"\n]\n}\n"
 
 

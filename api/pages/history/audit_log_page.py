@@ -167,7 +167,7 @@ def _build_audit_export_rows(ctx: PageContext, kind: FileKind) -> Iterator[tuple
             yield (
                 format_export_time(ctx, entry.at, kind),
                 ctx.actors.format_name_and_delegation(sealed_entry),
-                ctx.get_label("tag", entry.tag),
+                ctx.format_entry_label(entry),
                 titles.format_case_title(entry.chain),
                 ctx.actors.format_represented_party(sealed_entry),
                 ctx.translate_stored_reason(entry.reason),

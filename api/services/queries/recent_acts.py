@@ -11,6 +11,7 @@ from suyton.adapters.persistence.history.entry_filters import HistoryFilter
 from suyton.adapters.persistence.queries.visibility import Visibility
 from suyton.domain.audit import SealedEntry
 from suyton.domain.ballot.published_count import CAST_TAG
+from suyton.domain.waits.redaction import remove_tasks_hidden_from_author
 
 RECENT_PERIOD = timedelta(days=7)
 MAX_ENTRIES = 200
@@ -50,7 +51,8 @@ _BULK_ACT_ID = re.compile(r":([0-9a-f]{32}):")
 
 def list_recent_acts(database: Database, visibility: Visibility, account_id: str, at: datetime) -> Iterator[RecentAct]:
     history_filter = HistoryFilter(account_id=account_id, since=at - RECENT_PERIOD, visible_to=visibility.unredacted)
-    sealed_entries = database.case_queries.list_audit_entries(history_filter, limit=MAX_ENTRIES).items
+    whole_entries = database.case_queries.list_audit_entries(history_filter, limit=MAX_ENTRIES).items
+    sealed_entries = [remove_tasks_hidden_from_author(sealed_entry) for sealed_entry in whole_entries]
     # Votes are independent: a later vote does not follow from an earlier one.
     next_positions = {
         (sealed_entry.entry.chain, sealed_entry.sequence + 1)

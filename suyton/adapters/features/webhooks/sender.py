@@ -218,12 +218,17 @@ class HttpWebhookSender:
             await run_in_threadpool(self._subscriptions.record_delivery, subscription_id, position)
         return result
 
+    def _serialize_event(self, entry: OrderedEntry) -> bytes:
+        """Serialize an event without the holders of its tasks, since a receiver is outside the permission checks."""
+        (event,) = self._audit_order.build_events(self._audit_order.map_task_changes([entry]), self._public_url)
+        holder_fields = {"__all__": {"scope_id", "account_id"}}
+        return _EVENT_ADAPTER.dump_json(event, exclude={"tasks": holder_fields, "ended_tasks": holder_fields})
+
     async def _post_event(
         self, receiver: Receiver, entry: OrderedEntry, extra_headers: Mapping[str, str] | None = None
     ) -> DeliveryResult:
         subscription = receiver.subscription
-        (event,) = await run_in_threadpool(self._audit_order.build_events, [entry], self._public_url)
-        body = _EVENT_ADAPTER.dump_json(event)
+        body = await run_in_threadpool(self._serialize_event, entry)
         event_id = f"event-{entry.place}"
         now = datetime.now(UTC)
 

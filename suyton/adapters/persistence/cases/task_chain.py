@@ -1,10 +1,10 @@
 """Records on a case's task chain what happens to its tasks without an act."""
 
 from collections.abc import Sequence
-from datetime import datetime
+from datetime import UTC, datetime
 
-from sqlalchemy import ColumnElement, func, select
-from sqlalchemy.orm import Session, aliased
+from sqlalchemy import ColumnElement, select
+from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.audit.log import (
     AuditFilterKeys,
@@ -13,6 +13,7 @@ from suyton.adapters.persistence.audit.log import (
     lock_chain_head,
 )
 from suyton.adapters.persistence.cases.stored_tasks import replace_tasks
+from suyton.adapters.persistence.history.task_changes import read_task_changes
 from suyton.adapters.persistence.queries.tasks import (
     IS_INVITATION,
     TASK_COLUMNS,
@@ -23,7 +24,7 @@ from suyton.adapters.persistence.queries.tasks import (
 )
 from suyton.adapters.persistence.tables.audit_log import EntryRow, TaskRow
 from suyton.adapters.persistence.transactions import Queries
-from suyton.domain.task import Task
+from suyton.domain.task import Task, TaskAct
 from suyton.domain.waits.derivation import CASE_TYPES_WITH_WAITS
 from suyton.domain.waits.recorded_tasks import (
     DEADLINE_MISSED_TAG,
@@ -37,12 +38,8 @@ from suyton.domain.waits.recorded_tasks import (
     serialize_tasks,
 )
 
-_case_task = aliased(TaskRow)
-_DEADLINE_BY_TAG = {
-    DEADLINE_MISSED_TAG: TaskRow.until,
-    TASK_READY_TAG: select(func.max(_case_task.until)).where(_case_task.subject == TaskRow.subject).scalar_subquery(),
-}
-"""An event is recorded once for its case and this deadline. An extension makes a task wait for its time again."""
+_DELAYING_ACTS = frozenset({TaskAct.SUBMIT_SELF_SCORE, TaskAct.RECORD_PRESENCE})
+"""When such a task opens or gets a new deadline, the adoption of scores or the attendance must wait again."""
 
 _TasksByChainAndKey = dict[tuple[str, str], list[Task]]
 
@@ -84,13 +81,23 @@ def replace_tasks_without_act(session: Session, chain: str, tasks: Sequence[Task
 
 
 def _group_tasks_by_event(session: Session, tag: str, condition: ColumnElement[bool]) -> _TasksByChainAndKey:
+    """Group tasks by case and idempotency key, which names the missed deadline, or counts the task's delays."""
+    query = select(TASK_COLUMNS).where(condition).order_by(TaskRow.id)
+    tasks = [build_task(columns) for columns in session.scalars(query)]
+
     tasks_by_event: _TasksByChainAndKey = {}
-    query = select(TASK_COLUMNS, _DEADLINE_BY_TAG[tag]).where(condition).order_by(TaskRow.id)
-    for columns, deadline in session.execute(query):
-        task = build_task(columns)
-        key = f"{tag}:{deadline.isoformat()}" if deadline else tag
-        tasks_by_event.setdefault((task.subject, key), []).append(task)
+    for task in tasks:
+        if tag == DEADLINE_MISSED_TAG and task.until:
+            cause = task.until.astimezone(UTC).isoformat()
+        else:
+            cause = str(_count_delays(session, task.subject))
+        tasks_by_event.setdefault((task.subject, f"{tag}:{cause}"), []).append(task)
     return tasks_by_event
+
+
+def _count_delays(session: Session, chain: str) -> int:
+    all_changes = read_task_changes(session, [chain], except_tags=(DEADLINE_MISSED_TAG, TASK_READY_TAG)).values()
+    return sum(any(task.act in _DELAYING_ACTS for task in changes.tasks) for changes in all_changes)
 
 
 def _record_once(session: Session, tag: str, condition: ColumnElement[bool], at: datetime) -> None:

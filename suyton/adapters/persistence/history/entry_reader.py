@@ -1,9 +1,10 @@
 """Turns rows of the audit log into entries, redacted for the reader and with their causes and signers."""
 
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
+from functools import partial
 
 from sqlalchemy import (
     and_,
@@ -23,6 +24,7 @@ from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow, SittingRow
 from suyton.adapters.persistence.transactions import Transactions
 from suyton.domain.audit import Entry, SealedEntry, matches_own_hash
+from suyton.domain.case_references import parse_chain
 from suyton.domain.decision.recorded_signatures import SIGNATURE_TAGS, read_recorded_signature
 from suyton.domain.decision.redaction import redact_decision_entry
 from suyton.domain.nomination.history.entry_causes import (
@@ -40,6 +42,8 @@ from suyton.domain.nomination.redaction import (
 from suyton.domain.record.discipline_read_detection import entry_reveals_discipline
 from suyton.domain.record.record import FactKind
 from suyton.domain.units.organisation import Seat
+from suyton.domain.waits.recorded_tasks import RecordedTask, get_case_chain, may_see_task
+from suyton.domain.waits.redaction import remove_hidden_tasks
 
 
 @dataclass(frozen=True)
@@ -127,13 +131,16 @@ def _redact_entries_for_reader(
     session: Session, visibility: Visibility, rows: Sequence[EntryRow]
 ) -> tuple[SealedEntry, ...]:
     """Convert rows to audit entries, mark those that were altered, and remove what this reader may not see."""
-    other_province_chains = _find_other_province_decisions(session, visibility, rows)
+    other_province_chains = find_other_province_decisions(session, visibility, [row.chain for row in rows])
     hidden_verdict_chains = _find_verdicts_on_hidden_records(session, visibility, rows)
 
     def redact_entry(row: EntryRow) -> SealedEntry:
         sealed_entry = chained_entry_from_row(row)
         if not matches_own_hash(sealed_entry):
             sealed_entry = replace(sealed_entry, is_altered=True)
+        if not visibility.reads_everything:
+            is_visible = build_task_visibility(visibility, row.chain, row.unit_id, other_province_chains)
+            sealed_entry = remove_hidden_tasks(sealed_entry, is_visible)
 
         if row.chain in other_province_chains:
             return redact_decision_entry(sealed_entry)
@@ -151,6 +158,18 @@ def _redact_entries_for_reader(
     return tuple(map(redact_entry, rows))
 
 
+def build_task_visibility(
+    visibility: Visibility, chain: str, unit_id: str | None, other_province_chains: Collection[str]
+) -> Callable[[RecordedTask], bool]:
+    """Build the test of which tasks this reader may see in an entry that they may read."""
+    case_chain = get_case_chain(chain)
+    is_hidden_sitting = parse_chain(case_chain).type == "sitting" and not visibility.is_provincial_staff
+    if is_hidden_sitting or case_chain in other_province_chains:
+        return lambda _task: False
+    may_read_unit = visibility.reads_everything or unit_id in visibility.unit_ids
+    return partial(may_see_task, may_read_unit=may_read_unit, agency_ids=visibility.agency_ids)
+
+
 def _find_verdicts_on_hidden_records(session: Session, visibility: Visibility, rows: Iterable[EntryRow]) -> set[str]:
     """Find the chains of the appraised nominations whose nominee's record is kept by a unit hidden from the reader."""
     appraised_ids = {
@@ -165,8 +184,10 @@ def _find_verdicts_on_hidden_records(session: Session, visibility: Visibility, r
     return {f"nomination:{nomination_id}" for nomination_id in session.scalars(query)}
 
 
-def _find_other_province_decisions(session: Session, visibility: Visibility, rows: Iterable[EntryRow]) -> set[str]:
-    chains = {row.chain for row in rows if row.noun == "decision" and not visibility.reads_everything}
+def find_other_province_decisions(session: Session, visibility: Visibility, entry_chains: Iterable[str]) -> set[str]:
+    """Find among these cases the decisions of provinces in whose central offices the reader does not work."""
+    case_chains = map(get_case_chain, entry_chains)
+    chains = {chain for chain in case_chains if chain.startswith("decision:") and not visibility.reads_everything}
     if not (chains and visibility.province_ids):
         return chains
     readable_ids_query = select(DecisionRow.id).where(

@@ -7,6 +7,7 @@ from sqlalchemy import (
     CompoundSelect,
     Text,
     and_,
+    case,
     cast,
     func,
     literal,
@@ -31,6 +32,20 @@ from suyton.adapters.persistence.tables.organisation import AssignmentRow, Provi
 from suyton.adapters.persistence.tables.signing import CertificateRow
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.round.state import split_round_id
+from suyton.domain.waits.derivation import CASE_TYPES_WITH_WAITS
+from suyton.domain.waits.recorded_tasks import TASK_CHAIN_PREFIX, TASK_CHAIN_TYPE
+
+IS_ON_TASK_CHAIN = EntryRow.noun == TASK_CHAIN_TYPE
+CASE_CHAIN = case((IS_ON_TASK_CHAIN, func.substr(EntryRow.chain, len(TASK_CHAIN_PREFIX) + 1)), else_=EntryRow.chain)
+"""The case of an entry, also of one on a task chain."""
+CASE_TYPE = case(
+    (~IS_ON_TASK_CHAIN, EntryRow.noun),
+    *(
+        (EntryRow.chain.startswith(f"{TASK_CHAIN_PREFIX}{case_type}:"), case_type)
+        for case_type in CASE_TYPES_WITH_WAITS
+    ),
+)
+CASE_ID = func.substr(CASE_CHAIN, func.length(CASE_TYPE) + 2)
 
 
 def build_unredacted_condition(visibility: Visibility) -> ColumnElement[bool]:
@@ -54,7 +69,7 @@ def build_visible_entry_condition(visibility: Visibility, *, include_issued: boo
 def _build_round_entry_condition(round_ids: Collection[str]) -> ColumnElement[bool]:
     """Match entries of these rounds and their blocs. A round's case and ballot ids begin with its year."""
     bloc_years = [split_round_id(round_id) for round_id in round_ids]
-    entry_year = cast(func.substr(EntryRow.chain, func.length(EntryRow.noun) + 2, 4), Text)
+    entry_year = cast(func.substr(CASE_ID, 1, 4), Text)
     is_of_round = tuple_(entry_year, EntryRow.bloc_id).in_([(str(year), bloc_id) for year, bloc_id in bloc_years])
     return and_(EntryRow.bloc_id.in_({bloc_id for _, bloc_id in bloc_years}), or_(EntryRow.noun == "bloc", is_of_round))
 
@@ -79,6 +94,12 @@ def select_provincial_chains(visibility: Visibility) -> CompoundSelect[tuple[str
         for case_type, table in tables_by_type.items()
         if case_type not in {"nomination", "round"}
     ]
+    task_chain_queries = [
+        select(literal(f"{TASK_CHAIN_PREFIX}{case_type}:").concat(table.id)).where(
+            table.province_id.in_(visibility.province_ids)
+        )
+        for case_type, table in (("sitting", SittingRow), ("decision", DecisionRow))
+    ]
     certificate_chains = select(literal("certificate:").concat(CertificateRow.fingerprint))
     council_ballot_chains = select(literal("ballot:").concat(BallotRow.id)).join(
         SittingRow, BallotRow.owner == literal("sitting:").concat(SittingRow.id)
@@ -86,6 +107,7 @@ def select_provincial_chains(visibility: Visibility) -> CompoundSelect[tuple[str
 
     return union(
         *chain_queries,
+        *task_chain_queries,
         certificate_chains.where(CertificateRow.province_id.in_(visibility.province_ids)),
         council_ballot_chains.where(SittingRow.province_id.in_(visibility.province_ids)),
         select(literal("province:").concat(ProvinceRow.id)).where(ProvinceRow.id.in_(visibility.province_ids)),

@@ -8,24 +8,32 @@ External systems see the same positions until the database is restored from a ba
 are then published above every position published before: see :class:`PublicPositions`.
 """
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import UTC, datetime
 from typing import Self, cast
 
-from sqlalchemy import bindparam, func, select, update
+from sqlalchemy import Row, Select, bindparam, func, select, update
 from sqlalchemy.orm import InstrumentedAttribute, Session
 
 from suyton.adapters.persistence.audit.log import chained_entry_from_row
 from suyton.adapters.persistence.history.entry_filters import HistoryFilter, build_audit_filter_conditions
-from suyton.adapters.persistence.history.entry_reader import open_entry_reader
-from suyton.adapters.persistence.queries.visibility import Visibility
+from suyton.adapters.persistence.history.entry_reader import (
+    build_task_visibility,
+    find_other_province_decisions,
+    open_entry_reader,
+)
+from suyton.adapters.persistence.history.task_changes import read_task_changes
+from suyton.adapters.persistence.queries.visibility import EVERYTHING, Visibility
 from suyton.adapters.persistence.tables.audit_log import AuditPositionRow, EntryRow, RestoreRow
 from suyton.adapters.persistence.transactions import Queries, require_found, take_advisory_lock
 from suyton.domain.audit import PositionedEntry, SealedEntry
+from suyton.domain.case_references import parse_chain
 from suyton.domain.errors import Unknown
 from suyton.domain.event import Event
 from suyton.domain.nomination.procedure import CLOSED_STAGES
+from suyton.domain.waits.recorded_tasks import get_case_chain
+from suyton.domain.waits.task_changes import CASE_TYPES_WITH_TASK_EVENTS, TaskChanges
 
 _LOCK = 0x5375594F72646572
 """The advisory lock for assigning positions; any fixed number will do."""
@@ -102,6 +110,7 @@ class OrderedEntry:
     tag: str
     at: datetime
     chain: str
+    """The case, also if the entry is on its task chain."""
 
 
 @dataclass(frozen=True)
@@ -184,7 +193,7 @@ class AuditLogOrder(Queries):
             .limit(limit)
         )
         entries = tuple(
-            OrderedEntry(public_positions.to_public_position(internal_position), tag, at, chain)
+            OrderedEntry(public_positions.to_public_position(internal_position), tag, at, get_case_chain(chain))
             for internal_position, tag, at, chain in self._list_rows(query)
         )
 
@@ -192,46 +201,80 @@ class AuditLogOrder(Queries):
             return OrderedEntries(entries, end_position=entries[-1].place)
         return OrderedEntries(entries, end_position=public_positions.to_public_position(end_position))
 
-    def build_events(self, entries: Sequence[OrderedEntry], public_url: str) -> tuple[Event, ...]:
-        """Build the events of these entries, adding the stage that each act led to. ``place`` is a public position."""
-        if not entries:
+    def map_task_changes(
+        self, entries: Sequence[OrderedEntry], visibility: Visibility = EVERYTHING
+    ) -> dict[OrderedEntry, TaskChanges]:
+        """Map these entries, in order, to the tasks that they opened and ended, as far as the reader may see them."""
+        changes_by_entry = dict.fromkeys(entries, TaskChanges())
+        case_entries = [entry for entry in entries if parse_chain(entry.chain).type in CASE_TYPES_WITH_TASK_EVENTS]
+        if not case_entries:
+            return changes_by_entry
+
+        chains = {entry.chain for entry in case_entries}
+        with self._transactions.open_read_session() as session:
+            rows_by_place = _read_rows_by_place(session, case_entries)
+            changes_by_entry_id = read_task_changes(session, chains)
+            other_province_chains = find_other_province_decisions(session, visibility, chains)
+
+        for entry in case_entries:
+            if row := rows_by_place.get(entry.place):
+                is_visible = build_task_visibility(visibility, entry.chain, row.unit_id, other_province_chains)
+                changes_by_entry[entry] = changes_by_entry_id[row.id].keep_tasks(is_visible)
+        return changes_by_entry
+
+    def build_events(self, changes_by_entry: Mapping[OrderedEntry, TaskChanges], public_url: str) -> tuple[Event, ...]:
+        """Build the events of these entries, adding the stage that each act led to."""
+        if not changes_by_entry:
             return ()
         with self._transactions.open_read_session() as session:
-            public_positions = PublicPositions.load_from_database(session)
-            internal_positions = [public_positions.to_internal_position(entry.place) for entry in entries]
-            query = select(_POSITION, EntryRow.stage_to).join(EntryRow, EntryRow.id == AuditPositionRow.entry_id)
-            stages_by_position = dict(session.execute(query.where(_POSITION.in_(internal_positions))).all())
+            rows_by_place = _read_rows_by_place(session, changes_by_entry)
 
-        def build_event(entry: OrderedEntry, stage: str) -> Event:
-            is_closed = stage in CLOSED_STAGES if entry.chain.startswith("nomination:") else None
-            event_url = f"{public_url}/api/v1/events/{entry.place}"
+        def build_event(entry: OrderedEntry, changes: TaskChanges) -> Event:
+            row = rows_by_place.get(entry.place)  # a webhook's challenge has none
+            stage = row.stage_to if row else ""
             return Event(
                 place=entry.place,
                 type=entry.tag,
                 timestamp=entry.at,
                 case=entry.chain,
-                link=event_url,
+                link=f"{public_url}/api/v1/events/{entry.place}",
                 stage=stage,
-                is_closed=is_closed,
+                is_closed=stage in CLOSED_STAGES if entry.chain.startswith("nomination:") else None,
+                tasks=changes.tasks,
+                ended_tasks=changes.ended_tasks,
             )
 
-        return tuple(
-            build_event(entry, stages_by_position.get(position, ""))
-            for entry, position in zip(entries, internal_positions, strict=True)
-        )
+        return tuple(build_event(entry, changes) for entry, changes in changes_by_entry.items())
 
-    def get_entry_at_position(self, position: int, visibility: Visibility) -> SealedEntry:
-        """Return the entry at a public position, redacted for this reader. Raises Unknown."""
-        with open_entry_reader(self._transactions, visibility) as reader:
-            session = reader.session
-            internal_position = PublicPositions.load_from_database(session).to_internal_position(position)
-            query = (
-                select(EntryRow)
-                .join(AuditPositionRow, EntryRow.id == AuditPositionRow.entry_id)
-                .where(
-                    AuditPositionRow.place == internal_position,
-                    *build_audit_filter_conditions(HistoryFilter(visible_to=visibility)),
-                )
-            )
-            row = require_found(session.scalar(query), "event", str(position))
+    def get_chain_at_position(self, position: int) -> str:
+        """Return the chain of the entry at a public position. Raises Unknown."""
+        with self._transactions.open_read_session() as session:
+            query = _select_entry_at_position(session, position).with_only_columns(EntryRow.chain)
+            return require_found(session.scalar(query), "event", str(position))
+
+    def get_entry_at_position(self, position: int, filters: HistoryFilter) -> SealedEntry:
+        """Return the entry at a public position, redacted for the filter's reader; raise Unknown unless it matches."""
+        with open_entry_reader(self._transactions, filters.visible_to or EVERYTHING) as reader:
+            query = _select_entry_at_position(reader.session, position).where(*build_audit_filter_conditions(filters))
+            row = require_found(reader.session.scalar(query), "event", str(position))
             return reader.build_entries([row])[0]
+
+
+def _select_entry_at_position(session: Session, public_position: int) -> Select[EntryRow]:
+    position = PublicPositions.load_from_database(session).to_internal_position(public_position)
+    return (
+        select(EntryRow)
+        .join(AuditPositionRow, EntryRow.id == AuditPositionRow.entry_id)
+        .where(AuditPositionRow.place == position)
+    )
+
+
+def _read_rows_by_place(session: Session, entries: Iterable[OrderedEntry]) -> dict[int, Row[int, int, str, str | None]]:
+    public_positions = PublicPositions.load_from_database(session)
+    positions = [public_positions.to_internal_position(entry.place) for entry in entries]
+    query = (
+        select(_POSITION, EntryRow.id, EntryRow.stage_to, EntryRow.unit_id)
+        .join(EntryRow, EntryRow.id == AuditPositionRow.entry_id)
+        .where(_POSITION.in_(positions))
+    )
+    return {public_positions.to_public_position(row.place): row for row in session.execute(query)}
