@@ -37,6 +37,7 @@ class RecordedTask:
     account_id: str | None
     """The one person who has the task; null if anybody with the role there may do it."""
     due_at: datetime | None
+    """The deadline; null if the task has none."""
 
 
 def may_see_task(task: RecordedTask | Entry, *, may_read_unit: bool, agency_ids: Collection[str]) -> bool:
