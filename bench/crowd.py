@@ -130,7 +130,8 @@ SELECT 'nomination:' || one.id, place, 'k' || place,
         'so-noi-vu' ELSE '' END,
     stage_from, stage_to, '', CASE role WHEN 'unit_officer' THEN one.unit_id
         WHEN 'standing_officer' THEN 'so-noi-vu' ELSE '' END,
-    '[]', facts, '', encode(sha256((one.id || place) :: bytea), 'hex'), 'nomination', one.unit_id, one.bloc_id, one.award_id
+    '[]', regexp_replace(facts :: text, '[0-9-]{10}T10', (one.proposed_at :: date + 4 * place + 10) || 'T10') :: jsonb,
+    '', encode(sha256((one.id || place) :: bytea), 'hex'), 'nomination', one.unit_id, one.bloc_id, one.award_id
 FROM (SELECT *, split_part(id, '.crowd-', 2) :: int AS number
     FROM nominations WHERE id LIKE '%.crowd-%') AS one,
 (SELECT 1 + (sequence - 1 + 9 * again) AS place, tag, role, stage_from, stage_to, facts
@@ -149,6 +150,11 @@ SELECT 'decision:' || new.id, sequence, key, tag, new.drafted_at + sequence * in
     attachments, facts, '', encode(sha256((new.id || sequence) :: bytea), 'hex'), noun, unit_id, bloc_id, one.award_id
 FROM decisions AS new, audit_entries AS one
 WHERE one.chain = 'decision:d-0' AND new.id LIKE 'crowd-%'
+"""
+
+_HEADS = """
+INSERT INTO audit_chains (chain, length, hash)
+SELECT chain, max(sequence), max(hash) FROM audit_entries WHERE chain LIKE '%crowd-%' GROUP BY chain
 """
 
 _PLACES = """
@@ -222,6 +228,7 @@ def fill(engine: Engine, nominations: int) -> None:
             "tasks": (_TASKS,),
             "decisions": (_DECISIONS,),
             "audit_entries": (_ENTRIES, _OF_DECISIONS),
+            "audit_chains": (_HEADS,),
             "audit_places": (_PLACES,),
             "nominations_stood": (_EVENINGS,),
             "cases_stood": (_WHOLE,),

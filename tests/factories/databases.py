@@ -13,7 +13,10 @@ from suyton.adapters.ballot_encryption.key_folder import FolderKeys
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.decisions.number_series import NumberSeries
 from suyton.adapters.persistence.tables.messages import MessageRow
+from suyton.adapters.persistence.tables.organisation import OwnPapersRow
+from suyton.adapters.persistence.transactions import Transactions
 from suyton.demo import province_loading
+from suyton.domain.units.document_settings import OwnPapers
 from suyton.transparency.signed_notes import LOG, SigningKey
 from suyton.transparency.witness_client import LogKeys
 
@@ -61,6 +64,11 @@ def _settled(province_file: Path) -> sqlite3.Connection:
         with closing(sqlite3.connect(file)) as loaded:
             loaded.backup(template_db)
     return template_db
+
+
+def list_reviewing_bodies(database: Database, *body_ids: str) -> None:
+    with Transactions(database.engine).open_write_session() as session:
+        session.merge(OwnPapersRow(province_id="bac-kan", settings=OwnPapers(reviewer_body_ids=body_ids)))
 
 
 def drop_messages(database: Database) -> None:

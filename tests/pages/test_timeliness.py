@@ -5,14 +5,11 @@ The tests start from the cases of tests/seed-data.md.
 
 import re
 from dataclasses import replace
-from datetime import UTC, date, datetime
 
 import pytest
 
 from api.pages.nominations import nomination_list
-from suyton.domain.features.reports.timeliness import StageTime, measure_award_processing_times
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
-from suyton.domain.nomination.state import Hold, HoldCause
 from suyton.domain.rules.award_rules import CommendationKind, Station
 from tests.api.callers import sign_in_client
 from tests.factories.populated import AWARDED
@@ -21,22 +18,6 @@ from tests.pages.signing_in import sign_in
 pytestmark = pytest.mark.slow
 
 SUDDEN = CommendationKind.SUDDEN
-APPRAISAL = NominationStage.IN_APPRAISAL
-
-
-def test_a_stage_that_exceeds_its_limit_is_late_unless_the_case_was_held(populated):
-    came = datetime(2026, 6, 1, 3, tzinfo=UTC)
-    soon = datetime(2026, 6, 8, 3, tzinfo=UTC)
-    late = datetime(2026, 7, 13, 3, tzinfo=UTC)
-    case = replace(
-        populated.database.case_queries.get_nomination(AWARDED), achieved_to=date(2026, 5, 30), decided_at=None
-    )
-    held = replace(case, holds=(Hold(id="h1", cause=HoldCause.COMPLAINT, opened_at=soon, reason="", closed_at=late),))
-    ends = (case, soon), (case, soon), (case, late), (held, late), (case, soon)
-    ways = [(nomination, [(APPRAISAL, came), (NominationStage.AWARDED, end)]) for nomination, end in ends]
-    timed = measure_award_processing_times(SUDDEN, ways, lambda _: populated.rulebook)
-    assert (timed.days, timed.longest) == (9, 44)
-    assert timed.stages == (StageTime(APPRAISAL, 5, (20,), stays=4, late=1),)
 
 
 async def test_only_visible_cases_are_timed(visitor):

@@ -14,6 +14,7 @@ from suyton.domain.nomination.time_limits import find_max_time_at_stage
 from suyton.domain.roles_and_permissions import Appointment, Role
 from tests.api.callers import sign_in_client
 from tests.factories.blanks import MERIT
+from tests.factories.databases import list_reviewing_bodies
 from tests.factories.stored_drafts import FLOOD, HOUSING, HUONG, SIGNER, store_draft
 from tests.pages.page_reading import open_page, open_review, read_page, submit_form
 from tests.pages.signing_in import open_as
@@ -180,6 +181,7 @@ async def test_only_the_central_offices_learn_who_has_and_who_cleared_a_draft(re
 def test_each_restart_of_the_signing_limit_extends_the_time_allowed(registrar):
     database = registrar.database
     rulebook = registrar.rulebook
+    list_reviewing_bodies(database, OFFICE.body_id, JUSTICE.body_id)
     for login, step in ((FIRST_REVIEWER, OFFICE), (SECOND_REVIEWER, JUSTICE)):
         database.accounts.add_appointment(login, Appointment(Role.DRAFT_REVIEWER, step.body_id, LONG_AGO))
     case = database.case_queries.get_nomination(NOMINATION.removeprefix("/nominations/"))

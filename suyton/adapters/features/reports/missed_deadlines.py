@@ -5,14 +5,13 @@ from dataclasses import dataclass
 from datetime import datetime, timedelta
 from typing import Any
 
-from sqlalchemy import ColumnElement, Select, Text, func, literal, or_, select
+from sqlalchemy import ColumnElement, CompoundSelect, Text, func, literal, or_, select, union_all
 from sqlalchemy.orm import Session
 
-from suyton.adapters.persistence.history.wait_reading import read_waits
+from suyton.adapters.features.reports.late_waits import LateWait, read_late_waits
 from suyton.adapters.persistence.queries.tasks import IS_INVITATION, TASK_COLUMNS, build_task
 from suyton.adapters.persistence.tables.audit_log import EntryRow, TaskRow
 from suyton.adapters.persistence.tables.cases import (
-    CaseSnapshotRow,
     DecisionRow,
     NominationHistoryRow,
     NominationRow,
@@ -21,7 +20,6 @@ from suyton.adapters.persistence.tables.cases import (
 from suyton.domain.audit_exceptions import AuditException, ExceptionSource
 from suyton.domain.exception_kinds import ExceptionKind
 from suyton.domain.task import Task
-from suyton.domain.waits.derivation import Wait
 from suyton.domain.waits.recorded_tasks import DEADLINE_MISSED_TAG, TASK_CHAIN_PREFIX
 from suyton.domain.working_days import to_local_date
 
@@ -83,7 +81,7 @@ def find_missed_deadlines(session: Session, scope: SearchScope) -> Iterator[Audi
 
     for (chain, due_at), open_tasks in tasks_by_deadline.items():
         wait = waits_by_deadline.get((chain, due_at))
-        end = wait.end if wait and not open_tasks else None
+        ended_at = wait.ended_at if wait and not open_tasks else None
         yield AuditException(
             ExceptionKind.LATE,
             ExceptionSource.MISSED_DEADLINE,
@@ -91,52 +89,41 @@ def find_missed_deadlines(session: Session, scope: SearchScope) -> Iterator[Audi
             chain,
             due_at=due_at,
             stage=wait.stage if wait else "",
-            ended_on=to_local_date(end.at) if end and end.at <= scope.now else None,
+            ended_on=to_local_date(ended_at) if ended_at and ended_at <= scope.now else None,
             awaited=tuple(open_tasks),
         )
 
 
-def _map_late_waits(session: Session, scope: SearchScope, period_end: datetime) -> dict[tuple[str, datetime], Wait]:
+def _map_late_waits(session: Session, scope: SearchScope, period_end: datetime) -> dict[tuple[str, datetime], LateWait]:
     """Map the audit chain and due time of each missed deadline to the last wait that it made late."""
     waits_by_deadline = {}
-    for chain, waits in read_waits(session, _find_possibly_late_cases(session, scope, period_end)).items():
-        for wait in sorted(waits, key=lambda wait: wait.end.at if wait.end else scope.now):
-            is_in_period = wait.end is None or wait.end.at >= scope.since
-            if wait.due_at and wait.due_at < period_end and is_in_period and wait.is_late(scope.now):
+    for chain, waits in read_late_waits(session, _select_possibly_late_cases(session, scope, period_end)).items():
+        for wait in waits:
+            if wait.due_at < period_end and (wait.ended_at is None or wait.ended_at >= scope.since):
                 waits_by_deadline[chain, wait.due_at] = wait
     return waits_by_deadline
 
 
-def _find_possibly_late_cases(session: Session, scope: SearchScope, period_end: datetime) -> list[str]:
-    """Find the cases that were overdue at the end of a day, or whose missed deadline is in the audit log."""
-    missed_chain = func.substr(EntryRow.chain, len(TASK_CHAIN_PREFIX) + 1, type_=Text)
-    missed_query = select(missed_chain).where(
-        EntryRow.tag == DEADLINE_MISSED_TAG, EntryRow.at >= scope.since, scope.match_chain(missed_chain)
-    )
-    return [
-        *session.scalars(missed_query),
-        *session.scalars(_select_nominations_due(session, scope, period_end)),
-        *session.scalars(_select_decisions_and_rounds(scope)),
-    ]
-
-
-def _select_nominations_due(session: Session, scope: SearchScope, period_end: datetime) -> Select[str]:
-    table = NominationHistoryRow
-    chain = literal("nomination:").concat(table.nomination_id)
+def _select_possibly_late_cases(session: Session, scope: SearchScope, period_end: datetime) -> CompoundSelect[str]:
+    """Select the period's rounds and decisions, and the cases that were overdue on some evening or missed a deadline."""
+    history = NominationHistoryRow
     # PostgreSQL has an index for exactly this comparison; SQLite stores times in UTC.
-    utc_due_at = func.timezone("UTC", table.due_at) if session.get_bind().dialect.name == "postgresql" else table.due_at
-    return select(chain).where(
-        table.due_at < period_end,
-        table.until >= scope.since.date(),
-        table.until >= func.date(utc_due_at),
-        scope.match_chain(chain),
-    )
+    is_postgresql = session.get_bind().dialect.name == "postgresql"
+    utc_due_at = func.timezone("UTC", history.due_at) if is_postgresql else history.due_at
+    day_before_period = scope.since.date() - timedelta(days=1)
 
-
-def _select_decisions_and_rounds(scope: SearchScope) -> Select[str]:
-    table = CaseSnapshotRow
-    decision_chains_query = select(literal("decision:").concat(DecisionRow.id)).where(
-        DecisionRow.drafted_at < scope.before, or_(DecisionRow.stage_since >= scope.since, ~DecisionRow.is_closed)
+    queries = (
+        select(literal("nomination:").concat(history.nomination_id)).where(
+            history.due_at < period_end, history.until >= scope.since.date(), history.until >= func.date(utc_due_at)
+        ),
+        select(literal("decision:").concat(DecisionRow.id)).where(
+            DecisionRow.drafted_at < scope.before, or_(DecisionRow.stage_since >= scope.since, ~DecisionRow.is_closed)
+        ),
+        select(literal("round:").concat(RoundRow.id)).where(
+            or_(RoundRow.state["stage_since"].as_string() >= day_before_period.isoformat(), ~RoundRow.is_closed)
+        ),
+        select(func.substr(EntryRow.chain, len(TASK_CHAIN_PREFIX) + 1, type_=Text)).where(
+            EntryRow.tag == DEADLINE_MISSED_TAG, EntryRow.at >= scope.since, EntryRow.at < scope.before
+        ),
     )
-    chains_query = decision_chains_query.union_all(select(literal("round:").concat(RoundRow.id)))
-    return select(table.chain).where(table.chain.in_(chains_query), scope.match_chain(table.chain))
+    return union_all(*(query.where(scope.match_chain(query.selected_columns[0])) for query in queries))

@@ -25,7 +25,7 @@ from suyton.domain.waits.recorded_tasks import (
 _CHAINS_PER_QUERY = 2_000
 
 _snapshot_stage = CaseSnapshotRow.state["stage"].as_string()
-SNAPSHOT_DEADLINE = case(
+_SNAPSHOT_DEADLINE = case(
     (_snapshot_stage == RoundStage.SCORING.value, CaseSnapshotRow.state["scores_due_at"].as_string()),
     (_snapshot_stage.in_([stage.value for stage in STAGES_BEFORE_ISSUE]), CaseSnapshotRow.state["due_at"].as_string()),
 )
@@ -84,6 +84,6 @@ def _read_nomination_days(session: Session, chains: Collection[str]) -> Iterator
 def _read_other_case_days(session: Session, chains: Collection[str]) -> Iterator[tuple[str, date, datetime | None]]:
     row = CaseSnapshotRow
     if other_chains := [chain for chain in chains if not chain.startswith("nomination:")]:
-        query = select(row.chain, row.since, SNAPSHOT_DEADLINE).where(row.chain.in_(other_chains))
+        query = select(row.chain, row.since, _SNAPSHOT_DEADLINE).where(row.chain.in_(other_chains))
         for chain, day, deadline in session.execute(query):
             yield chain, day, datetime.fromisoformat(deadline) if deadline else None

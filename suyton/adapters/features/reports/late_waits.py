@@ -1,0 +1,61 @@
+"""The waits of cases that were late or may become so, cached because each page of exceptions needs a year's."""
+
+from collections.abc import Iterable
+from datetime import datetime
+from operator import attrgetter
+from typing import NamedTuple
+
+from sqlalchemy import CompoundSelect, select
+from sqlalchemy.orm import Session, aliased
+
+from suyton.adapters.persistence.history.wait_reading import read_waits
+from suyton.adapters.persistence.tables.audit_log import ChainRow
+from suyton.domain.waits.derivation import Wait
+from suyton.domain.waits.recorded_tasks import TASK_CHAIN_PREFIX
+
+_MAX_CACHED_CASES = 100_000
+
+
+class LateWait(NamedTuple):
+    """A wait that ended late, or an open one, which is late from ``due_at`` on."""
+
+    due_at: datetime
+    stage: str
+    ended_at: datetime | None
+
+
+_late_waits_by_hashes: dict[tuple[str, str | None], list[LateWait]] = {}
+"""By the last hashes of a case's two chains, which change with everything that its waits follow from."""
+
+
+def read_late_waits(session: Session, chains_query: CompoundSelect[str]) -> dict[str, list[LateWait]]:
+    """Map the selected cases to their late waits, in the order of their ends."""
+    task_head = aliased(ChainRow)
+    heads_query = (
+        select(ChainRow.chain, ChainRow.hash, task_head.hash)
+        .outerjoin(task_head, task_head.chain == TASK_CHAIN_PREFIX + ChainRow.chain)
+        .where(ChainRow.chain.in_(chains_query))
+    )
+    hashes_by_chain = {chain: (own_hash, task_hash) for chain, own_hash, task_hash in session.execute(heads_query)}
+
+    late_waits_by_chain = {}
+    for chain, hashes in hashes_by_chain.items():
+        if (late_waits := _late_waits_by_hashes.get(hashes)) is not None:
+            late_waits_by_chain[chain] = late_waits
+
+    if len(_late_waits_by_hashes) > _MAX_CACHED_CASES:
+        _late_waits_by_hashes.clear()
+    for chain, waits in read_waits(session, hashes_by_chain.keys() - late_waits_by_chain.keys()).items():
+        late_waits_by_chain[chain] = _late_waits_by_hashes[hashes_by_chain[chain]] = _select_late_waits(waits)
+    return late_waits_by_chain
+
+
+def _select_late_waits(waits: Iterable[Wait]) -> list[LateWait]:
+    ended_waits = []
+    open_waits = []
+    for wait in waits:
+        if wait.due_at and wait.end is None:
+            open_waits.append(LateWait(wait.due_at, wait.stage, ended_at=None))
+        elif wait.due_at and wait.end and wait.is_late(wait.end.at):
+            ended_waits.append(LateWait(wait.due_at, wait.stage, wait.end.at))
+    return [*sorted(ended_waits, key=attrgetter("ended_at")), *open_waits]
