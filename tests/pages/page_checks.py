@@ -117,6 +117,8 @@ PAGES = {
         "/decisions/d-0/recipients",
         "/decisions/d-0/history",
         FLAG,
+        f"{FLAG}/history",
+        "/sittings/s-0/history",
         "/ballots/2023.vhxh.b1/count",
         "/rules",
         "/rules/2024-01/awards/provincial_emulation_flag",
