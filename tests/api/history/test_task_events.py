@@ -3,9 +3,13 @@
 A test's province is its own, and has the people of tests/seed-data.md and no cases.
 """
 
+import asyncio
+import subprocess
 from dataclasses import replace
 from datetime import timedelta
+from io import BytesIO
 from pathlib import Path
+from zipfile import ZipFile
 
 import pytest
 from sqlalchemy import text
@@ -22,8 +26,11 @@ from suyton.domain.waits.recorded_tasks import DEADLINE_MISSED_TAG
 from tests.adapters.persistence import samples
 from tests.api.callers import API, Json, read_problem, sign_in_client
 from tests.api.history.test_events import read_whole_feed
-from tests.factories.blanks import MERIT
+from tests.factories.blanks import MERIT, pack_of
+from tests.factories.databases import LOG_KEYS
 from tests.factories.registrar import Registrar
+from tests.pages.signing_in import open_as
+from tests.support.not_run import needs_node
 
 pytestmark = pytest.mark.slow
 
@@ -58,7 +65,9 @@ def summarise(events: list[Json]) -> list[tuple[list[str], list[str]]]:
 
 def start_appraisal(registrar: Registrar) -> Nomination:
     due_at = registrar.now + timedelta(days=60)
-    return samples.store_nomination(registrar.database, NominationStage.IN_APPRAISAL, due_at=due_at)
+    return samples.store_nomination(
+        registrar.database, NominationStage.IN_APPRAISAL, due_at=due_at, **pack_of(registrar.rulebook)
+    )
 
 
 def get_agency_id(registrar: Registrar) -> str:
@@ -132,7 +141,9 @@ async def test_every_inbox_follows_its_tasks_through_the_whole_route(registrar, 
 def draft_decision(registrar: Registrar) -> Decision:
     name = registrar.database.case_queries.get_unit(OTHER_UNIT).name
     stage = NominationStage.AWAITING_DECISION
-    case = samples.store_nomination(registrar.database, stage, OTHER_UNIT, unit_name=name, due_at=registrar.now)
+    case = samples.store_nomination(
+        registrar.database, stage, OTHER_UNIT, unit_name=name, due_at=registrar.now, **pack_of(registrar.rulebook)
+    )
     draft = registrar.draft_decision("d-1", (case,))
     registrar.record_system_acts(case, NominationAct.PLACE_ON_DECISION, decision_id=draft.id)
     return registrar.overwrite(replace(draft, due_at=registrar.now, revision=draft.revision + 1), "due")
@@ -227,3 +238,38 @@ def test_a_missed_deadline_belongs_to_its_cases_award_year_and_unit(registrar):
     assert list_chains(award_year=(registrar.now + timedelta(days=70)).year) == set()
     assert list_chains(unit_and_year=(UNIT, 2023)) == {"nomination"}
     assert list_chains(unit_and_year=(OTHER_UNIT, 2023)) == {"decision"}
+
+
+async def test_pages_and_the_export_name_the_task_whose_deadline_was_missed(registrar, client_without_temporal):
+    visitor = client_without_temporal
+    registrar.open_round("vhxh", 2023, "truong-khoi")
+    case = consult(registrar, start_appraisal(registrar), OTHER_AGENCY_ID)
+    draft = draft_decision(registrar)
+    let_deadlines_pass(registrar)
+    sentence = "Quá thời hạn xử lý: "
+    nomination_urls = (f"/nominations/{case.id}/history", f"/history?chain=tasks:{case.chain}", "/history")
+
+    for url in (*nomination_urls, f"/decisions/{draft.id}/history"):
+        page = await open_as(visitor, "kiem-toan", url)
+        assert sentence in page.words
+        assert "standing_officer" not in page.words
+    assert sentence in (await visitor.get("/history.csv")).text
+
+    assert "– Sở Tài chính" in (await open_as(visitor, UNIT, "/history")).words
+    for url in nomination_urls:
+        page = await open_as(visitor, OTHER_UNIT, url)
+        assert "– Sở Tài chính" not in page.words
+
+
+@needs_node
+async def test_a_case_file_has_the_missed_deadline_and_passes_the_checker(registrar, sign_in, tmp_path):
+    proposal = samples.build_proposal_step()
+    registrar.database.cases.record_nomination(replace(proposal, entry=replace(proposal.entry, attachments=())))
+    case = samples.send_back(registrar.database, proposal.state, due_at=samples.add_to_now(days=5))
+    let_deadlines_pass(registrar)
+
+    answer = await (await sign_in("kiem-toan")).get(f"/nominations/{case.id}/case-file")
+    assert f"tasks:{case.chain}" in ZipFile(BytesIO(answer.content)).read("end.txt").decode()
+    (tmp_path / "case.zip").write_bytes(answer.content)
+    checker = ["node", "docs/check-case-file.mjs", tmp_path / "case.zip", str(LOG_KEYS.own.public_key)]
+    await asyncio.to_thread(subprocess.run, checker, check=True)
