@@ -247,6 +247,7 @@ async def test_pages_and_the_export_name_the_task_whose_deadline_was_missed(regi
     draft = draft_decision(registrar)
     let_deadlines_pass(registrar)
     sentence = "Quá thời hạn xử lý: "
+    holder = "Cán bộ cơ quan được lấy ý kiến, Sở Tài chính"
     nomination_urls = (f"/nominations/{case.id}/history", f"/history?chain=tasks:{case.chain}", "/history")
 
     for url in (*nomination_urls, f"/decisions/{draft.id}/history"):
@@ -255,10 +256,10 @@ async def test_pages_and_the_export_name_the_task_whose_deadline_was_missed(regi
         assert "standing_officer" not in page.words
     assert sentence in (await visitor.get("/history.csv")).text
 
-    assert "– Sở Tài chính" in (await open_as(visitor, UNIT, "/history")).words
+    assert holder in (await open_as(visitor, UNIT, "/history")).words
     for url in nomination_urls:
         page = await open_as(visitor, OTHER_UNIT, url)
-        assert "– Sở Tài chính" not in page.words
+        assert holder not in page.words
 
 
 @needs_node
