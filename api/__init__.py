@@ -1,1 +1,1 @@
-"""JSON routes and HTML pages over one layer of services."""
+"""The JSON routes and the HTML pages, which both call `suyton.services`."""

@@ -6,13 +6,13 @@ import logging
 from fastapi import FastAPI
 
 from api.app import create_app
-from api.services.startup import build_first_run_message, load_and_store_rulebooks
 from suyton.adapters.documents.from_settings import build_document_store
 from suyton.adapters.documents.wiring import build_decision_pdf_adapters
 from suyton.adapters.monitoring.setup import Monitor
 from suyton.adapters.payloads.keys import PayloadKeys
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.temporal.connection import connect_from_settings
+from suyton.services.startup import build_first_run_message, load_and_store_rulebooks
 from suyton.settings import Settings
 from suyton.transparency.from_settings import load_log_key_and_witnesses
 from suyton.wording import Language

@@ -11,12 +11,12 @@ import httpx
 from sqlalchemy import event
 
 from api.app import create_app
-from api.services.startup import load_and_store_rulebooks
 from bench.pages import NO_ENGINE
 from suyton.adapters.documents.from_settings import build_document_store
 from suyton.adapters.documents.wiring import build_decision_pdf_adapters
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.temporal.connection import connect
+from suyton.services.startup import load_and_store_rulebooks
 from suyton.settings import Settings
 
 API = "http://bench.test/api/v1"

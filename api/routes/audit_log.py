@@ -10,7 +10,6 @@ from api.routes.paging import RequestedPage
 from api.routes.read_dependencies import CallerVisibility, narrow_to_case
 from api.schemas import examples
 from api.schemas.responses import Listed
-from api.services.visibility import check_visible, may_see_service_health
 from api.web.auth.authentication import SignedIn
 from api.web.container import CaseQueriesDep, DatabaseDep
 from api.web.openapi_responses import describe, describe_list
@@ -19,6 +18,7 @@ from suyton.adapters.persistence.history.entry_filters import HistoryFilter
 from suyton.adapters.persistence.transactions import require_found
 from suyton.domain import errors
 from suyton.domain.audit import SealedEntry, Verification
+from suyton.services.visibility import check_visible, may_see_service_health
 
 router = APIRouter(tags=["work"], route_class=JsonRoute)
 

@@ -11,8 +11,6 @@ from api.routes.read_dependencies import CallerVisibility, CaseQueriesAsOf, narr
 from api.schemas import examples
 from api.schemas.fields import Year
 from api.schemas.responses import Listed
-from api.services.visibility import get_visible_decision, get_visible_nomination, get_visible_round, get_visible_sitting
-from api.services.waits import WaitLists, WaitShown
 from api.web.auth.authentication import SignedIn
 from api.web.container import DatabaseDep, RulebooksDep
 from api.web.openapi_responses import describe_list
@@ -29,6 +27,13 @@ from suyton.domain.errors import Unknown
 from suyton.domain.roles_and_permissions import Role
 from suyton.domain.task import TaskAct
 from suyton.domain.waits.derivation import WaitSource
+from suyton.services.visibility import (
+    get_visible_decision,
+    get_visible_nomination,
+    get_visible_round,
+    get_visible_sitting,
+)
+from suyton.services.waits import WaitLists, WaitShown
 
 router = APIRouter(route_class=JsonRoute)
 

@@ -3,7 +3,6 @@
 from fastapi import APIRouter, Request, Response
 from starlette.responses import StreamingResponse
 
-from api.errors import CsrfMissing
 from api.schemas import examples
 from api.web.auth.authentication import SignedIn
 from api.web.container import AppContainer
@@ -18,6 +17,7 @@ from api.web.openapi_responses import UPLOAD_ERRORS, describe, describe_errors
 from api.web.route_classes import JsonRoute
 from suyton.domain import errors
 from suyton.domain.documents import DocumentReference, make_safe_download_name
+from suyton.services.errors import CsrfMissing
 
 MAX_KIND_LENGTH = 100
 

@@ -11,7 +11,6 @@ from starlette.responses import PlainTextResponse
 from starlette.routing import Match
 from starlette.types import Scope
 
-from api.errors import RequestInvalid
 from api.routes.nominations import propose_nomination
 from api.routes.sessions import issue_api_token
 from api.schemas.fields import check_file_metadata_text
@@ -30,6 +29,7 @@ from api.web.validation_errors import (
     TWO_VALUES_MESSAGE,
     build_validation_error,
 )
+from suyton.services.errors import RequestInvalid
 
 FORM_CONTENT_TYPES = ("multipart/form-data", "application/x-www-form-urlencoded")
 MAX_FILES = 100

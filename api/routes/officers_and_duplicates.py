@@ -7,8 +7,6 @@ from api.routes.paging import OptionalPage, paginate_list
 from api.routes.read_dependencies import CallerVisibility
 from api.schemas import examples
 from api.schemas.responses import Listed
-from api.services.queries.officers_and_duplicates import CaseworkStatus, CopyHint, get_casework_status, list_copy_hints
-from api.services.visibility import get_visible_nomination
 from api.web.auth.authentication import SignedIn
 from api.web.container import CaseQueriesDep, DatabaseDep
 from api.web.openapi_responses import describe, describe_list
@@ -19,6 +17,13 @@ from suyton.domain import errors
 from suyton.domain.audit import SealedEntry
 from suyton.domain.nomination.officer_assignment import AssignOfficer, CaseOfficer, ReleaseOfficer, build_casework_chain
 from suyton.domain.nomination.state import Nomination
+from suyton.services.queries.officers_and_duplicates import (
+    CaseworkStatus,
+    CopyHint,
+    get_casework_status,
+    list_copy_hints,
+)
+from suyton.services.visibility import get_visible_nomination
 
 router = APIRouter(prefix="/nominations", tags=["nominations"], route_class=JsonRoute)
 _EXAMPLE = CaseworkStatus(CaseOfficer("so-noi-vu", "Chuyên viên Sở Nội vụ", examples.AT), ("so-noi-vu",))

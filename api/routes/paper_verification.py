@@ -3,19 +3,10 @@
 from fastapi import APIRouter, Depends, Request
 from starlette.responses import PlainTextResponse, StreamingResponse
 
-from api.errors import TooManyRequests
 from api.routes.paging import RequestedPage
 from api.routes.read_dependencies import rate_limit_public_reads
 from api.schemas import examples
 from api.schemas.responses import Listed
-from api.services.paper_verification import (
-    CheckedFile,
-    find_inclusion_proof,
-    find_paper_status_by_code,
-    is_paper_published,
-    load_paper_status,
-)
-from api.services.visibility import check_visible
 from api.web.auth.authentication import get_client_ip, is_caller_signed_in
 from api.web.container import AppContainer, CaseQueriesDep
 from api.web.files import (
@@ -29,6 +20,15 @@ from api.web.route_classes import JsonRoute
 from suyton.adapters.persistence.transactions import require_found
 from suyton.domain import errors
 from suyton.domain.decision.issuing import PaperStanding
+from suyton.services.errors import TooManyRequests
+from suyton.services.paper_verification import (
+    CheckedFile,
+    find_inclusion_proof,
+    find_paper_status_by_code,
+    is_paper_published,
+    load_paper_status,
+)
+from suyton.services.visibility import check_visible
 
 router = APIRouter(tags=["verification"], route_class=JsonRoute)
 

@@ -8,8 +8,6 @@ from fastapi import Depends, Query, Request
 from starlette.concurrency import run_in_threadpool
 
 from api.schemas.fields import Year
-from api.services.default_years import get_year_under_review
-from api.services.visibility import compute_visibility, get_user_province_id, may_read_decision, may_read_nomination
 from api.web.auth.authentication import SignedIn, get_client_ip
 from api.web.container import AppContainer, CaseQueriesDep, RulebooksDep
 from api.web.validation_errors import EMPTY_ID_MESSAGE, build_validation_error
@@ -18,6 +16,8 @@ from suyton.adapters.persistence.history.entry_filters import HistoryFilter
 from suyton.adapters.persistence.queries.visibility import Visibility
 from suyton.domain.case_references import parse_chain
 from suyton.domain.working_days import has_day_ended
+from suyton.services.default_years import get_year_under_review
+from suyton.services.visibility import compute_visibility, get_user_province_id, may_read_decision, may_read_nomination
 
 
 async def get_caller_visibility(caller: SignedIn, queries: CaseQueriesDep) -> Visibility:

@@ -13,8 +13,6 @@ from starlette.types import ASGIApp, Receive, Scope, Send
 from temporalio.api.common.v1 import Payload, Payloads
 from temporalio.converter import PayloadCodec
 
-from api.errors import PathNotFound, RequestInvalid
-from api.services.visibility import may_read_temporal_histories
 from api.web.auth.authentication import ReadOnlyCaller
 from api.web.container import AppContainer
 from suyton.adapters.payloads.cipher import PayloadUnreadable
@@ -22,6 +20,8 @@ from suyton.domain.ballot.ballot import REVEALS_VOTE
 from suyton.domain.ballot.vote_progress import BallotCount
 from suyton.domain.sitting.requests import REQUESTS
 from suyton.domain.sitting.state import Opinion
+from suyton.services.errors import PathNotFound, RequestInvalid
+from suyton.services.visibility import may_read_temporal_histories
 
 PREFIX = "/codec"
 

@@ -18,7 +18,6 @@ from api.schemas.voter_and_signer_briefings import (
     DecisionBriefing,
     VoterBriefing,
 )
-from api.services.queries.briefed_decisions import BriefingWarning
 from suyton.domain.ballot.ballot import (
     LineResult,
 )
@@ -27,6 +26,7 @@ from suyton.domain.decision.state import DecisionKind
 from suyton.domain.endpoint_declaration import EXAMPLE_ID
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.roles_and_permissions import Role
+from suyton.services.queries.briefed_decisions import BriefingWarning
 
 NOMINATION_SUMMARY = NominationSummary(
     id=EXAMPLE_ID,

@@ -4,10 +4,10 @@ from dataclasses import dataclass
 from decimal import Decimal
 
 from api.schemas.nomination_summary import VoteSummary
-from api.services.queries.briefed_decisions import BriefingWarning
 from suyton.domain.decision.draft_review import ReviewStep
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.state import DecisionKind
+from suyton.services.queries.briefed_decisions import BriefingWarning
 
 
 @dataclass(frozen=True)

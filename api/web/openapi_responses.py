@@ -9,8 +9,8 @@ from typing import Any
 from fastapi.routing import APIRoute
 from pydantic_core import to_jsonable_python
 
-from api import errors as api_errors
 from suyton.domain import errors
+from suyton.services import errors as api_errors
 
 Error = type[errors.DomainError] | type[api_errors.ApiFault]
 ResponseDocs = dict[int | str, dict[str, Any]]

@@ -4,8 +4,8 @@ from collections.abc import Collection, Iterable, Set
 
 from fastapi import Request
 
-from api.errors import ParameterUnknown
 from api.web.validation_errors import EMPTY_ID_MESSAGE, TWO_VALUES_MESSAGE, build_validation_error
+from suyton.services.errors import ParameterUnknown
 
 IGNORED_PREFIX = "_"
 """Marks a parameter that is not meant for the service, such as a cache buster."""

@@ -10,8 +10,8 @@ from typing import cast
 import httpx
 from fastapi import FastAPI
 
-from api.services.rate_limits import MAX_CONCURRENT_EXPORTS
 from api.web.container import Container
+from suyton.services.rate_limits import MAX_CONCURRENT_EXPORTS
 from tests.api.callers import API, read_problem
 from tests.environments.province import PASSWORD
 

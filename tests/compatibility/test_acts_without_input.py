@@ -1,9 +1,9 @@
 """A program that sends whatever `next_acts` lists must not do a new act by accident."""
 
 from api.routes.act_route_generation import build_body_model
-from api.services.queries.possible_steps import FIELDS_FROM_CASE
 from suyton.domain.possible_acts import REQUESTS_BY_CASE
 from suyton.domain.request import get_request_name
+from suyton.services.queries.possible_steps import FIELDS_FROM_CASE
 
 RELEASED_ACTS_WITHOUT_INPUT = {
     "nomination": {"pass_appraisal", "conclude_opinions", "resubmit", "invite_objections", "take_back"},

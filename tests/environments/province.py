@@ -6,12 +6,12 @@ tests/seed-data.md says who its logins, blocs and units are.
 from datetime import datetime
 from functools import cache
 
-from api.services.default_years import get_year_under_review
 from suyton.adapters.rules import RulePacks
 from suyton.demo.province_file import ProvinceFile, read_province_file
 from suyton.domain.roles_and_permissions import Actor
 from suyton.domain.units.derived_roles import derive_bloc_roles
 from suyton.domain.working_days import HANOI
+from suyton.services.default_years import get_year_under_review
 
 PASSWORD = "suyton-demo"
 """What every account of the demonstration signs in with."""

@@ -10,8 +10,6 @@ from fastapi import FastAPI
 from temporalio.client import Client
 
 from api.app import create_app
-from api.services.temporal.lost_act_detection import LossWatch
-from api.services.temporal.reconciler import Reconciler
 from suyton.adapters.ballot_encryption.from_settings import build_ballot_key_store
 from suyton.adapters.documents.from_settings import build_document_store
 from suyton.adapters.documents.wiring import build_decision_pdf_adapters
@@ -19,6 +17,8 @@ from suyton.adapters.payloads.rules_by_hash import with_rules_by_hash
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.rules.archived_rulebooks import ArchivedRulebooks
 from suyton.ports import DecisionPapers, DocumentStore, Paperwork
+from suyton.services.temporal.lost_act_detection import LossWatch
+from suyton.services.temporal.reconciler import Reconciler
 from suyton.settings import Settings
 from tests.environments.browser import serve_app
 from tests.environments.province import load_rule_packs

@@ -9,7 +9,6 @@ from unittest.mock import patch
 
 import pytest
 
-from api.services.queries import case_summaries
 from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.adapters.persistence.tables.records import SubjectRow
 from suyton.adapters.persistence.transactions import Transactions
@@ -20,6 +19,7 @@ from suyton.domain.nomination.summary import APPRAISAL_TAGS
 from suyton.domain.procedure import Step
 from suyton.domain.record.record import Discipline
 from suyton.domain.rules.award_rules import SubjectKind
+from suyton.services.queries import case_summaries
 from tests.factories.blanks import MERIT
 from tests.factories.registrar import PAPER
 from tests.factories.stored_drafts import SIGNER

@@ -3,18 +3,18 @@
 from fastapi import APIRouter, Response
 from starlette.responses import StreamingResponse
 
-from api.errors import CaseFileRestricted, ExportsBusy, LogUnsigned
-from api.features.archive import case_file_downloads as case_files
-from api.features.archive.package import stream_archive_package
 from api.routes.read_dependencies import CallerVisibility
 from api.schemas.fields import Year
-from api.services.papers.dependencies import Reader
-from api.services.visibility import check_visible
 from api.web.auth.authentication import SignedIn
 from api.web.container import AppContainer
 from api.web.openapi_responses import describe_errors
 from api.web.route_classes import JsonRoute
 from suyton.domain import errors
+from suyton.services.errors import CaseFileRestricted, ExportsBusy, LogUnsigned
+from suyton.services.features.archive import case_files
+from suyton.services.features.archive.package import stream_archive_package
+from suyton.services.papers.dependencies import Reader
+from suyton.services.visibility import check_visible
 
 nominations_router = APIRouter(prefix="/nominations", tags=["nominations"], route_class=JsonRoute)
 decisions_router = APIRouter(prefix="/decisions", tags=["decisions"], route_class=JsonRoute)

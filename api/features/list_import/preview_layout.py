@@ -6,7 +6,8 @@ from itertools import chain
 from typing import NamedTuple
 
 from api.features.list_import.forms import format_ranges
-from api.features.list_import.preview_model import (
+from suyton.adapters.spreadsheets.spreadsheet_format import DAY_ORDER, REMARK
+from suyton.imports.preview.model import (
     ListPreview,
     QuestionPreview,
     RowPreview,
@@ -14,8 +15,7 @@ from api.features.list_import.preview_model import (
     TablePreview,
     TitlePreview,
 )
-from api.features.list_import.proposal_columns import NAME
-from suyton.adapters.spreadsheets.spreadsheet_format import DAY_ORDER, REMARK
+from suyton.imports.proposals.columns import NAME
 
 
 class NumberedQuestion(NamedTuple):

@@ -8,7 +8,6 @@ from functools import partial
 from fastapi import APIRouter
 from starlette.responses import Response
 
-from api.features.reports.exceptions_service import find_procedure_departures
 from api.pages.base.case_titles import CaseTitles
 from api.pages.base.context import PageContext
 from api.pages.base.dependencies import SignedIn
@@ -23,6 +22,7 @@ from suyton.domain.audit import SealedEntry
 from suyton.domain.audit_exceptions import AuditException, ExceptionSource
 from suyton.domain.exception_kinds import ExceptionKind
 from suyton.domain.working_days import start_of_day
+from suyton.services.features.reports.exceptions import find_procedure_departures
 
 router = APIRouter(route_class=SnapshotRoute)
 

@@ -5,7 +5,6 @@ from typing import Annotated
 
 from fastapi import APIRouter, Depends, Query
 
-from api.features.reports.exceptions_service import find_procedure_departures
 from api.routes.paging import RequestedPage
 from api.routes.read_dependencies import CallerVisibility
 from api.schemas import examples
@@ -19,6 +18,7 @@ from suyton.domain import errors
 from suyton.domain.audit_exceptions import AuditException, ExceptionSource
 from suyton.domain.exception_kinds import ExceptionKind
 from suyton.domain.working_days import HANOI
+from suyton.services.features.reports.exceptions import find_procedure_departures
 
 router = APIRouter(prefix="/exceptions", tags=["exceptions"], route_class=JsonRoute)
 

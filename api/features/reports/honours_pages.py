@@ -5,7 +5,6 @@ from collections.abc import Iterable
 from fastapi import APIRouter
 from starlette.responses import Response
 
-from api.features.reports.honours_service import HonourIndex
 from api.pages.base.context import PageContext
 from api.pages.base.dependencies import SignedIn
 from api.pages.base.exports import FileKind, export_rows_as_file
@@ -13,6 +12,7 @@ from api.web.route_classes import SnapshotRoute
 from suyton.adapters.spreadsheets.cells import Value
 from suyton.domain.record.honours_by_year import YearsHonoured
 from suyton.domain.roles_and_permissions import Role
+from suyton.services.features.reports.honours import HonourIndex
 
 router = APIRouter(prefix="/honours", route_class=SnapshotRoute)
 

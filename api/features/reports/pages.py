@@ -14,7 +14,6 @@ from itertools import dropwhile
 from fastapi import APIRouter
 from starlette.responses import Response
 
-from api.features.exemplars.queries import count_exemplars
 from api.features.reports.ministry_table_pages import find_sole_readable_province
 from api.pages.base.context import TRANSIENT_PARAMS, PageContext
 from api.pages.base.dependencies import SignedIn
@@ -27,6 +26,7 @@ from suyton.adapters.persistence.queries.nomination_filters import NominationFil
 from suyton.adapters.spreadsheets.cells import Value
 from suyton.domain.ministry_report_tables import get_reporting_period
 from suyton.domain.rules.award_rules import CommendationKind, SubjectKind
+from suyton.services.features.exemplars.queries import count_exemplars
 
 router = APIRouter(route_class=SnapshotRoute)
 

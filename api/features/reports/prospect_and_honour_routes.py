@@ -2,22 +2,22 @@
 
 from fastapi import APIRouter
 
-from api.features.reports.honours_service import HonourIndex
-from api.features.reports.prospects_service import list_nominable_subjects, list_prospects
 from api.routes.paging import OptionalPage
 from api.routes.read_dependencies import CallerVisibility
 from api.schemas import examples
 from api.schemas.responses import Listed
 from api.schemas.subject_records import HonouredShown, ProspectShown
-from api.services.default_years import get_year_under_review
-from api.services.record_visibility import select_units_to_search
-from api.services.visibility import get_user_province_id
 from api.web.auth.authentication import SignedIn
 from api.web.container import DatabaseDep, RulebooksDep
 from api.web.openapi_responses import describe_list
 from api.web.route_classes import JsonRoute
 from suyton.domain import errors
 from suyton.domain.record.award_prospects import ProspectFinder
+from suyton.services.default_years import get_year_under_review
+from suyton.services.features.reports.honours import HonourIndex
+from suyton.services.features.reports.prospects import list_nominable_subjects, list_prospects
+from suyton.services.record_visibility import select_units_to_search
+from suyton.services.visibility import get_user_province_id
 
 prospects_router = APIRouter(prefix="/prospects", tags=["subjects"], route_class=JsonRoute)
 

@@ -4,7 +4,6 @@ from datetime import UTC, datetime
 
 from fastapi import APIRouter
 
-from api.features.exemplars.queries import count_exemplars
 from api.features.reports.schemas import STATISTICS
 from api.routes.read_dependencies import AsOf, CallerProvince, CallerVisibility, YearOrDefault
 from api.web.container import AppContainer, CaseQueriesDep, RulebooksDep
@@ -18,6 +17,7 @@ from suyton.domain.features.reports.timeliness import KindTime, StageTime
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.rules.award_rules import CommendationKind
 from suyton.domain.working_days import end_of_day, to_local_date
+from suyton.services.features.exemplars.queries import count_exemplars
 
 router = APIRouter(prefix="/statistics", tags=["statistics"], route_class=JsonRoute)
 

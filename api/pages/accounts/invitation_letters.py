@@ -13,12 +13,12 @@ from api.pages.base.form_handling import form_route
 from api.pages.base.form_parsing import Form
 from api.pages.base.receipt_cookie import AnyReceipt
 from api.schemas.sessions import LinkShown
-from api.services.visibility import check_visible
 from api.web.route_classes import SnapshotRoute
 from suyton.domain.accounts.procedure import PersonStage
 from suyton.domain.accounts.requests import RenewAccess
 from suyton.domain.accounts.state import Person
 from suyton.domain.roles_and_permissions import Role
+from suyton.services.visibility import check_visible
 
 router = APIRouter(prefix="/people/invitations", route_class=SnapshotRoute)
 

@@ -11,7 +11,6 @@ from pydantic import TypeAdapter
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
-from api.errors import SignInRefused
 from api.pages.accounts.staff_accounts import list_substitute_options
 from api.pages.base.act_forms import FormOptions, FormOptionsByRequest, build_fillable_act_forms
 from api.pages.base.act_submission import submit_act_form
@@ -37,6 +36,7 @@ from suyton.domain.accounts.state import Person
 from suyton.domain.email_preferences import EMAIL_ADDRESS_PATTERN, EmailFrequency, EmailPreferences, EmailTopic
 from suyton.domain.roles_and_permissions import STAND_IN_ROLES
 from suyton.domain.waits.redaction import remove_tasks_hidden_from_author
+from suyton.services.errors import SignInRefused
 
 router = APIRouter(route_class=SnapshotRoute)
 

@@ -10,7 +10,6 @@ from api.pages.admin.signing_certificates import list_signers_and_seal_holder
 from api.pages.base.context import PageContext
 from api.pages.base.formatting import sort_options_by_name
 from api.pages.rounds.blocs import choose_year_to_plan
-from api.services.queries.signer_briefings import find_unconfirmed_number_message
 from suyton.adapters.persistence.history.entry_filters import HistoryFilter
 from suyton.domain.accounts.state import Office, Person
 from suyton.domain.decision.signing_certificates import BoundCertificate
@@ -20,6 +19,7 @@ from suyton.domain.roles_and_permissions import REQUIRED_ROLES, Role
 from suyton.domain.round.state import build_round_id
 from suyton.domain.units.organisation import Province
 from suyton.domain.units.province_procedure import OFFICE_ENTERED
+from suyton.services.queries.signer_briefings import find_unconfirmed_number_message
 
 SIGNED_TAG = "signer:decision:signed"
 """The audit log tag which shows that a signer's certificate has been used."""

@@ -11,11 +11,11 @@ from api.pages.base.dependencies import SignedIn
 from api.pages.base.form_handling import form_route
 from api.pages.base.form_parsing import Form
 from api.pages.base.receipt_cookie import AnyReceipt
-from api.services.background.service_health import EXPIRY_WARNING_PERIOD
 from api.web.middleware.body_limit import accepts_uploads
 from api.web.route_classes import SnapshotRoute
 from suyton.domain.decision.signing_certificates import BoundCertificate, Unbind, seal_holder_id
 from suyton.domain.roles_and_permissions import Role
+from suyton.services.background.service_health import EXPIRY_WARNING_PERIOD
 
 router = APIRouter(prefix="/certificates", route_class=SnapshotRoute)
 

@@ -21,7 +21,6 @@ from api.pages.base.dependencies import SignedIn
 from api.pages.base.form_handling import handle_submitted_form
 from api.pages.base.form_parsing import Form
 from api.pages.base.receipt_cookie import AnyReceipt
-from api.services.papers.samples import render_print_alignment_page
 from api.web.files import build_paper_or_page_response
 from api.web.route_classes import SnapshotRoute
 from suyton.domain.request import get_request_name
@@ -29,6 +28,7 @@ from suyton.domain.units.document_settings import PrintShift, signature_picture_
 from suyton.domain.units.province_requests.documents import ShiftPrint
 from suyton.domain.units.province_requests.signing import DropFile, EnterAuthority, FetchRevocations, UsePicture
 from suyton.domain.units.province_settings import OnProvinceSettings
+from suyton.services.papers.samples import render_print_alignment_page
 
 router = APIRouter(prefix="/provinces", route_class=SnapshotRoute)
 

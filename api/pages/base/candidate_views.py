@@ -6,9 +6,9 @@ from dataclasses import dataclass
 from itertools import groupby
 
 from api.pages.base.context import PageContext
-from api.services.queries.candidate_profiles import CandidateProfile, build_candidate_profiles
 from suyton.domain.ballot.ballot import Candidate, Choice, Tally, TallyLine
 from suyton.domain.sitting.state import Opinion
+from suyton.services.queries.candidate_profiles import CandidateProfile, build_candidate_profiles
 
 
 def load_candidate_profiles(ctx: PageContext, candidates: Iterable[Candidate]) -> dict[str, CandidateProfile]:

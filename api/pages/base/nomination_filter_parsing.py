@@ -9,7 +9,6 @@ from starlette.datastructures import QueryParams
 
 from api.pages.base.form_parsing import find_choice, parse_year
 from api.schemas.fields import MAX_NOMINATIONS_PER_CASE, MAX_SEARCH_LENGTH
-from api.services.queries.display_names import DisplayNames
 from suyton.adapters.persistence.paging import Page
 from suyton.adapters.persistence.queries.nomination_filters import NominationFilter, build_officer_filter
 from suyton.adapters.persistence.queries.nomination_queries import CaseIndexRow, CaseOrder
@@ -22,6 +21,7 @@ from suyton.domain.nomination.state import Nomination
 from suyton.domain.roles_and_permissions import Actor
 from suyton.domain.rules.award_rules import CommendationKind, Occupation, SubjectKind
 from suyton.domain.working_days import HANOI, end_of_day, has_day_ended
+from suyton.services.queries.display_names import DisplayNames
 
 STAGES_BY_STATION: Mapping[str, tuple[NominationStage, ...]] = {
     "bloc": (

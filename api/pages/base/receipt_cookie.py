@@ -4,13 +4,13 @@ import re
 from dataclasses import dataclass
 from urllib.parse import quote, unquote
 
-from api.services.queries.undo_options import find_undo_act
 from api.web.templating import build_case_url
 from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.domain.audit import Receipt
 from suyton.domain.ballot.ballot import BallotReceipt
 from suyton.domain.ballot.published_count import CAST_TAG
 from suyton.domain.case_references import parse_chain
+from suyton.services.queries.undo_options import find_undo_act
 
 RECEIPT_COOKIE = "suyton_receipt"
 

@@ -5,7 +5,6 @@ from dataclasses import dataclass
 
 from api.pages.base.case_titles import CaseTitles
 from api.pages.base.context import PageContext
-from api.services.waits import WaitLists, WaitShown
 from suyton.domain.accounts.state import Office
 from suyton.domain.case_references import get_ballot_owner_chain, parse_chain
 from suyton.domain.case_types import PROCEDURES
@@ -14,6 +13,7 @@ from suyton.domain.nomination.state import Nomination
 from suyton.domain.round.state import BlocRound
 from suyton.domain.sitting.state import Sitting
 from suyton.domain.task import TaskAct
+from suyton.services.waits import WaitLists, WaitShown
 
 _ACTS_AND_TAGS = frozenset(
     (transition.act.value, transition.tag) for procedure in PROCEDURES for transition in procedure.transitions

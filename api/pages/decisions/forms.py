@@ -8,8 +8,6 @@ from api.pages.base.formatting import Options
 from api.pages.decisions.drafting import SignerChoices, list_provinces_user_may_draft_in, list_ready_and_barred_signers
 from api.pages.decisions.hand_signed_entry import build_paper_entry_options_by_request
 from api.pages.decisions.recipient_labels import build_recipient_labels
-from api.services.papers.decisions import apply_later_amendments, get_decision_rulebook
-from api.services.queries.signer_briefings import find_unconfirmed_number_message
 from suyton.adapters.persistence.decisions.redrafts import RedraftStatus
 from suyton.domain.decision import requests as of_decision
 from suyton.domain.decision.procedure import DecisionStage
@@ -17,6 +15,8 @@ from suyton.domain.decision.state import Decision, DecisionKind
 from suyton.domain.rules.rulebook import AwardRule
 from suyton.domain.units.organisation import Province
 from suyton.papers.decision import format_cancellation_title
+from suyton.services.papers.decisions import apply_later_amendments, get_decision_rulebook
+from suyton.services.queries.signer_briefings import find_unconfirmed_number_message
 
 
 def find_redraft_url(ctx: PageContext, decision: Decision, status: RedraftStatus) -> str | None:

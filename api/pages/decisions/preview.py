@@ -6,13 +6,13 @@ from urllib.parse import quote
 from api.pages.base.context import PageContext
 from api.pages.decisions.drafting import list_provinces_user_may_draft_in
 from api.pages.decisions.hand_signed_entry import build_scan_preview
-from api.services.files import open_decision_pdf
-from api.services.papers.decisions import DecisionPaper, render_decision_pdf
-from api.services.papers.previews import build_inline_preview, build_paper_preview
 from suyton.adapters.documents.uploads.previews import PREVIEWABLE_MEDIA_TYPES
 from suyton.domain.decision.issuing import PaperStage, map_files_by_stage
 from suyton.domain.decision.state import Decision
 from suyton.domain.errors import DomainError, NotAScan
+from suyton.services.files import open_decision_pdf
+from suyton.services.papers.decisions import DecisionPaper, render_decision_pdf
+from suyton.services.papers.previews import build_inline_preview, build_paper_preview
 
 
 def read_stored_decision_pdf(ctx: PageContext, decision_id: str, stage: PaperStage) -> bytes:

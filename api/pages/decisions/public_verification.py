@@ -4,23 +4,23 @@ from fastapi import APIRouter
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import RedirectResponse, Response
 
-from api.errors import get_http_status
 from api.pages.base.context import PageContext
 from api.pages.base.dependencies import AnyContext
 from api.pages.base.form_parsing import Form, RedisplayedForm
-from api.services.paper_verification import (
+from api.web.auth.authentication import get_client_ip
+from api.web.middleware.body_limit import accepts_uploads
+from api.web.route_classes import SnapshotRoute
+from suyton.domain.decision.issuing import PaperStage, PaperStanding, format_lookup_code, parse_lookup_code
+from suyton.domain.errors import DomainError
+from suyton.services.errors import get_http_status
+from suyton.services.paper_verification import (
     CheckedFile,
     find_paper_status_by_code,
     find_signature_log_entry,
     is_paper_published,
     load_paper_status,
 )
-from api.services.texts.finding_text import format_refusal_facts
-from api.web.auth.authentication import get_client_ip
-from api.web.middleware.body_limit import accepts_uploads
-from api.web.route_classes import SnapshotRoute
-from suyton.domain.decision.issuing import PaperStage, PaperStanding, format_lookup_code, parse_lookup_code
-from suyton.domain.errors import DomainError
+from suyton.services.texts.finding_text import format_refusal_facts
 
 router = APIRouter(route_class=SnapshotRoute)
 

@@ -9,13 +9,13 @@ from api.pages.base.dependencies import PasskeyConfirmed
 from api.pages.base.form_handling import form_route
 from api.pages.base.form_parsing import Form, read_key_password_or_pin
 from api.pages.base.receipt_cookie import AnyReceipt
-from api.services.papers.dependencies import PDF
-from api.services.visibility import get_own_signing_certificate, list_own_signing_certificates
 from api.web.files import build_file_response
 from api.web.middleware.body_limit import accepts_uploads
 from api.web.route_classes import SnapshotRoute
 from suyton.domain.decision.signing_certificates import BoundCertificate
 from suyton.domain.decision.signing_mode import SigningMode
+from suyton.services.papers.dependencies import PDF
+from suyton.services.visibility import get_own_signing_certificate, list_own_signing_certificates
 
 router = APIRouter(prefix="/signing/test", route_class=SnapshotRoute)
 

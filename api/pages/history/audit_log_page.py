@@ -31,13 +31,13 @@ from api.pages.history.filters import (
 from api.pages.history.search_redirects import DeclinedSearch, resolve_search
 from api.pages.history.who_acted import summarise_who_acted
 from api.schemas.fields import MAX_SEARCH_LENGTH
-from api.services.temporal.errors import NotRunning, translate_temporal_errors
-from api.services.visibility import may_see_service_health
 from api.web.route_classes import SnapshotRoute
 from suyton.adapters.persistence.paging import iterate_pages
 from suyton.adapters.spreadsheets.cells import Value
 from suyton.domain.audit import SealedEntry
 from suyton.domain.errors import TemporalUnavailable
+from suyton.services.temporal.errors import NotRunning, translate_temporal_errors
+from suyton.services.visibility import may_see_service_health
 from workflows.namespace_setup import start_verification_now
 
 router = APIRouter(route_class=SnapshotRoute)

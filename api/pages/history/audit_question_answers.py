@@ -6,13 +6,13 @@ from enum import StrEnum
 
 from api.pages.base.context import PageContext
 from api.pages.base.form_parsing import parse_year
-from api.services.queries.status_explanation import explain_nomination_status
-from api.services.visibility import may_read_decision, may_see_service_health, redact_nomination
 from suyton.adapters.persistence.queries.nomination_filters import NominationFilter
 from suyton.adapters.persistence.records.most_honoured import AwardCount, AwardFilter
 from suyton.domain.audit import SealedEntry, Verification
 from suyton.domain.nomination.status_explanation import Explanation
 from suyton.domain.nomination.summary import CaseSummary
+from suyton.services.queries.status_explanation import explain_nomination_status
+from suyton.services.visibility import may_read_decision, may_see_service_health, redact_nomination
 
 _FILTERS_OF_PEOPLE = frozenset({"account_id", "person", "role"})
 _FILTERS_OF_ENTRIES = frozenset({*_FILTERS_OF_PEOPLE, "since", "until", "before", "tag", "stage", "noun"})

@@ -9,9 +9,9 @@ from starlette.responses import Response
 
 from api.pages.base.case_titles import CaseTitles
 from api.pages.base.dependencies import SignedIn
-from api.services.queries.recent_acts import RecentAct, list_recent_acts
 from api.web.route_classes import SnapshotRoute
 from suyton.domain.working_days import to_local_date
+from suyton.services.queries.recent_acts import RecentAct, list_recent_acts
 
 router = APIRouter(route_class=SnapshotRoute)
 

@@ -10,7 +10,10 @@ from urllib.parse import urlencode
 from api.pages.base.context import PageContext
 from api.pages.history.audit_question_answers import Topic
 from api.pages.history.filters import CASE_PARAMS, SIGNING_ACTIONS, TAGS_BY_ACTION, find_whole_year
-from api.services.queries.audit_search_parsing import (
+from suyton.domain.exception_kinds import ExceptionKind
+from suyton.domain.roles_and_permissions import Role
+from suyton.domain.text.abbreviations import ALIASES_BY_CODE
+from suyton.services.queries.audit_search_parsing import (
     FILLER,
     UNKNOWN,
     Names,
@@ -18,9 +21,6 @@ from api.services.queries.audit_search_parsing import (
     extract_first_year,
     parse_search,
 )
-from suyton.domain.exception_kinds import ExceptionKind
-from suyton.domain.roles_and_permissions import Role
-from suyton.domain.text.abbreviations import ALIASES_BY_CODE
 from suyton.wording import LANGUAGES, Language
 
 Terms = dict[str, str]

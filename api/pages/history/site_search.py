@@ -9,9 +9,9 @@ from api.pages.base.dependencies import SignedIn
 from api.pages.base.grouping import group_by
 from api.pages.history.search_redirects import DeclinedSearch, resolve_search
 from api.schemas.fields import MAX_SEARCH_LENGTH
-from api.services.queries.audit_search_parsing import extract_first_year, split_off_decision_number
 from api.web.route_classes import SnapshotRoute
 from api.web.templating import build_case_url
+from suyton.services.queries.audit_search_parsing import extract_first_year, split_off_decision_number
 
 router = APIRouter(route_class=SnapshotRoute)
 

@@ -8,7 +8,6 @@ from fastapi import APIRouter, HTTPException, UploadFile
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import RedirectResponse, Response
 
-from api.errors import SignInRefused
 from api.pages.accounts.sign_in import complete_sign_in, is_cross_site_form
 from api.pages.base.context import PageContext
 from api.pages.base.demo_guide import (
@@ -33,6 +32,7 @@ from suyton.domain.nomination.candidature import Candidature
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.roles_and_permissions import Role
 from suyton.domain.task import Task, identify_task
+from suyton.services.errors import SignInRefused
 
 router = APIRouter(route_class=SnapshotRoute)
 

@@ -9,14 +9,14 @@ from api.pages.admin.setup_checklist import list_vice_chairmen
 from api.pages.base.context import PageContext
 from api.pages.decisions.signing_options import build_printable_draft_url, build_signing_options
 from api.pages.home.user_tasks import list_own_open_rounds, list_sittings_of_member, list_user_todos, load_led_blocs
-from api.services.papers.decisions import add_expected_prizes
-from api.services.queries.signer_briefings import find_unconfirmed_number_message
 from suyton.adapters.persistence.decisions.queries import DecisionFilter, DecisionLine
 from suyton.adapters.persistence.queries.task_queue import Todo
 from suyton.domain.decision.procedure import DecisionAct, DecisionStage
 from suyton.domain.decision.state import Decision, DecisionKind
 from suyton.domain.decision.tasks import SIGN_ON_PAPER, SIGNER_TASKS
 from suyton.domain.roles_and_permissions import Role
+from suyton.services.papers.decisions import add_expected_prizes
+from suyton.services.queries.signer_briefings import find_unconfirmed_number_message
 
 
 class DecisionTodo(NamedTuple):

@@ -20,9 +20,6 @@ from api.pages.nominations.nomination_list import PAGE_SIZE, list_allowed_bulk_a
 from api.pages.rounds.user_permissions import find_case_rulebook
 from api.pages.sittings.agenda_candidates import list_sittings_taking_items
 from api.pages.sittings.convening import list_convenable_provinces
-from api.services.queries.candidate_profiles import find_rank_and_score
-from api.services.queries.eligibility import judge_eligibility_for_reader
-from api.services.visibility import check_visible, may_read_nomination, may_read_unit_data
 from suyton.adapters.persistence.queries.nomination_filters import NominationFilter
 from suyton.adapters.persistence.queries.nomination_queries import CaseOrder
 from suyton.adapters.persistence.queries.task_queue import Todo, TodoCategory
@@ -34,6 +31,9 @@ from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.state import Sitting
 from suyton.domain.units.organisation import Bloc
 from suyton.domain.working_days import HANOI
+from suyton.services.queries.candidate_profiles import find_rank_and_score
+from suyton.services.queries.eligibility import judge_eligibility_for_reader
+from suyton.services.visibility import check_visible, may_read_nomination, may_read_unit_data
 
 MAX_SITTINGS_LOADED = 10
 

@@ -19,7 +19,6 @@ from api.pages.home.user_tasks import (
 from api.pages.rounds.next_steps import FRESH_BALLOT_ACT
 from api.pages.rounds.score_adoption import name_score_draft
 from api.pages.rounds.user_permissions import has_award_left_to_propose
-from api.services.queries.status_explanation import find_ids_with_draft_in_review
 from suyton.adapters.persistence.accounts.form_drafts import FormDraft
 from suyton.adapters.persistence.queries.nomination_filters import NominationFilter
 from suyton.adapters.persistence.queries.nomination_queries import CaseIndexRow, Facet, sort_urgent_first
@@ -29,6 +28,7 @@ from suyton.domain.roles_and_permissions import Role
 from suyton.domain.round.ballot import has_missed_ballot
 from suyton.domain.round.procedure import RoundAct
 from suyton.domain.round.state import BlocRound, list_awaited_winners
+from suyton.services.queries.status_explanation import find_ids_with_draft_in_review
 
 MAX_CASE_ROWS = 40
 MAX_OPEN_CASES_LOADED = 500

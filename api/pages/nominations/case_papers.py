@@ -6,15 +6,15 @@ from functools import partial
 
 from api.pages.base.context import PageContext
 from api.pages.nominations.view_model import NominationView
-from api.services.papers import decisions as papers_decisions
-from api.services.papers import dependencies, previews
-from api.services.papers import nominations as papers_nominations
 from api.web.templating import build_paper_download_url
 from suyton.adapters.documents.uploads.previews import PREVIEWABLE_MEDIA_TYPES
 from suyton.adapters.spreadsheets.legacy_encodings import decode_guessed_legacy_font, decode_text_file
 from suyton.domain.documents import MEDIA_TYPES, OTHER_KIND, DocumentKind, DocumentReference
 from suyton.domain.errors import DomainError
 from suyton.domain.roles_and_permissions import Role
+from suyton.services.papers import decisions as papers_decisions
+from suyton.services.papers import dependencies, previews
+from suyton.services.papers import nominations as papers_nominations
 
 
 @dataclass(frozen=True)

@@ -19,7 +19,6 @@ from api.pages.base.nomination_filter_parsing import (
     parse_sort_order,
     parse_yearly_table_cell_code,
 )
-from api.services.queries.printed_recipients import map_printed_recipients
 from api.web.route_classes import SnapshotRoute
 from suyton.adapters.persistence.paging import Page, iterate_pages
 from suyton.adapters.persistence.queries.nomination_filters import NominationFilter
@@ -29,6 +28,7 @@ from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.state import Deed
 from suyton.domain.roles_and_permissions import Role
 from suyton.domain.rules.award_rules import CommendationKind
+from suyton.services.queries.printed_recipients import map_printed_recipients
 
 PAGE_SIZE = 100
 

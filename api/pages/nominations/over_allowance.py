@@ -5,8 +5,8 @@ from starlette.responses import Response
 
 from api.pages.base.dependencies import SignedIn
 from api.pages.base.form_parsing import parse_year
-from api.services.queries.allowances import list_cases_over_allowance
 from api.web.route_classes import SnapshotRoute
+from suyton.services.queries.allowances import list_cases_over_allowance
 
 router = APIRouter(prefix="/allowances", route_class=SnapshotRoute)
 

@@ -6,13 +6,13 @@ from datetime import datetime
 from api.pages.base.case_page_components import ProgressStep, StepStatus
 from api.pages.base.context import PageContext
 from api.pages.nominations.view_model import NominationView
-from api.services.queries.pending_acts import PendingAct
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.nomination.status_explanation import ROUTE_COMPLETED_STAGES, StationStatus, map_station_exit_times
 from suyton.domain.roles_and_permissions import Role
 from suyton.domain.rules.award_rules import Station
 from suyton.domain.sitting.procedure import SittingStage
+from suyton.services.queries.pending_acts import PendingAct
 
 
 def build_progress_steps(case: NominationView, ctx: PageContext) -> Iterator[ProgressStep]:

@@ -6,13 +6,13 @@ from collections.abc import Mapping
 from api.pages.base.context import PageContext
 from api.pages.base.form_parsing import Form
 from api.pages.nominations.proposal_validation import FILLED_FROM, match_nominee, parse_candidature
-from api.services.nominee_defaults import map_default_details
 from suyton.domain.name_matching import canonicalize_name, is_same_name
 from suyton.domain.nomination.candidature import Candidature
 from suyton.domain.record.fact_acts import Subject
 from suyton.domain.record.identity import contradicts_record, format_birth
 from suyton.domain.record.name_check import differ_by_typo
 from suyton.domain.rules.award_rules import NON_UNIT_SUBJECT_KINDS, SubjectKind
+from suyton.services.nominee_defaults import map_default_details
 
 EARLIER_CASE = "earlier_case"
 """The query parameter and hidden field with the id of the nomination that is being proposed again."""

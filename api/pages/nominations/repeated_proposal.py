@@ -8,11 +8,11 @@ from api.pages.base.context import PageContext
 from api.pages.base.form_parsing import Form, RedisplayedForm
 from api.pages.nominations.proposal_autofill import EARLIER_CASE
 from api.pages.nominations.proposal_validation import FILLED_FROM
-from api.services.visibility import check_visible, get_visible_nomination
 from suyton.domain.nomination.candidature import get_stated_period
 from suyton.domain.nomination.history.dossier_versions import sort_dossier_versions
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.record.identity import format_birth
+from suyton.services.visibility import check_visible, get_visible_nomination
 
 
 def fill_form_from_earlier_case(ctx: PageContext, nomination_id: str, unit_id: str) -> RedisplayedForm:

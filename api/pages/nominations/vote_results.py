@@ -4,9 +4,6 @@ from dataclasses import dataclass
 from datetime import datetime
 
 from api.pages.base.context import PageContext
-from api.services.queries.status_explanation import (
-    find_rulebook,
-)
 from suyton.domain.ballot.paper_count import PaperCount, PaperCounts, find_paper_count
 from suyton.domain.nomination.summary import CaseSummary, VoteResult
 from suyton.domain.round.procedure import RoundStage
@@ -16,6 +13,9 @@ from suyton.domain.rules.rulebook import AwardRule
 from suyton.domain.sitting.minutes import MinutesData, RoundMinutes, build_round_minutes, build_sitting_minutes
 from suyton.domain.sitting.procedure import COUNTED_STAGES, SittingStage
 from suyton.domain.sitting.state import Sitting
+from suyton.services.queries.status_explanation import (
+    find_rulebook,
+)
 
 
 @dataclass(frozen=True)

@@ -9,15 +9,9 @@ from fastapi import APIRouter
 from starlette.datastructures import FormData
 from starlette.responses import Response
 
-from api.errors import get_http_status
 from api.pages.base.context import PageContext
 from api.pages.base.dependencies import SignedIn
 from api.pages.base.form_parsing import Form, FormError, RedisplayedForm, find_choice, parse_year
-from api.services.record_visibility import (
-    get_visible_subject_record,
-    load_subject_record_and_log_read,
-)
-from api.services.texts.finding_text import translate_fact_used_by_rule
 from api.web.route_classes import SnapshotRoute
 from suyton.domain.errors import DomainError
 from suyton.domain.nomination.outcomes_and_incidents import HoldCause
@@ -45,6 +39,12 @@ from suyton.domain.record.record import (
 from suyton.domain.roles_and_permissions import Role
 from suyton.domain.rules.award_rules import CommendationKind, Ratio, SubjectKind
 from suyton.domain.rules.rulebook import AwardRule
+from suyton.services.errors import get_http_status
+from suyton.services.record_visibility import (
+    get_visible_subject_record,
+    load_subject_record_and_log_read,
+)
+from suyton.services.texts.finding_text import translate_fact_used_by_rule
 
 YES = "yes"
 NO = "no"

@@ -21,7 +21,6 @@ from api.pages.rounds.user_permissions import (
     list_own_member_units,
     list_possible_checkers,
 )
-from api.services.texts.finding_text import format_cell_errors
 from api.web import files as web_files
 from api.web.middleware.body_limit import MAX_FORM_FIELDS, accepts_uploads
 from api.web.route_classes import SnapshotRoute
@@ -34,6 +33,7 @@ from suyton.domain.round.requests.score_sheets import CrossCheckSheet, SubmitSel
 from suyton.domain.round.score_table import ZERO, ScoreLine, ScoreTable, SheetLine
 from suyton.domain.round.scores import get_score_table, list_checks_due_from
 from suyton.domain.round.state import BlocRound
+from suyton.services.texts.finding_text import format_cell_errors
 
 files_router = APIRouter(prefix="/rounds/{round_id}/sheets/{unit_id}", route_class=SnapshotRoute)
 

@@ -26,8 +26,6 @@ from api.pages.base.form_parsing import (
 from api.pages.base.receipt_cookie import AnyReceipt
 from api.pages.rounds import round_page
 from api.pages.rounds.user_permissions import find_case_rulebook
-from api.services.skipped_spreadsheet_rows import describe_skipped_rows
-from api.services.visibility import may_read_round
 from api.web.middleware.body_limit import MAX_FORM_FIELDS, accepts_uploads
 from api.web.route_classes import SnapshotRoute
 from suyton.adapters.spreadsheets.cells import FileUnusable
@@ -42,6 +40,8 @@ from suyton.domain.round.procedure import RoundAct
 from suyton.domain.round.requests.score_sheets import AdoptScoreTable
 from suyton.domain.round.score_table import Criterion, CriterionKind, ScoreTable
 from suyton.domain.round.state import BlocRound
+from suyton.services.skipped_spreadsheet_rows import describe_skipped_rows
+from suyton.services.visibility import may_read_round
 from suyton.wording import LANGUAGES
 
 _EVIDENCE_REQUIRED_MARKS = frozenset({"x", "có", "yes"})

@@ -3,10 +3,10 @@
 from dataclasses import dataclass
 
 from api.pages.base.context import PageContext
-from api.services.queries.status_explanation import find_rulebook
 from suyton.domain.round.state import BlocRound, count_leading_places
 from suyton.domain.rules.pack_display import Stated, extract_pack_name, get_edition
 from suyton.domain.rules.rulebook import AwardRule, CandidateRule
+from suyton.services.queries.status_explanation import find_rulebook
 
 
 @dataclass(frozen=True)

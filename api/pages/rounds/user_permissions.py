@@ -3,8 +3,6 @@
 from collections.abc import Iterable
 
 from api.pages.base.context import PageContext
-from api.services.queries.proposable_awards import list_awards_left_to_propose
-from api.services.queries.status_explanation import find_rulebook
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.roles_and_permissions import Role, build_bloc_year_scope
 from suyton.domain.round.parent_unit_limits import limit_actor_to_round
@@ -13,6 +11,8 @@ from suyton.domain.round.score_table import ScoreLine
 from suyton.domain.round.scores import may_cross_check
 from suyton.domain.round.state import BlocRound, build_role_scopes
 from suyton.domain.rules.rulebook import Rulebook
+from suyton.services.queries.proposable_awards import list_awards_left_to_propose
+from suyton.services.queries.status_explanation import find_rulebook
 
 
 def list_own_member_units(ctx: PageContext, round_: BlocRound) -> tuple[str, ...]:

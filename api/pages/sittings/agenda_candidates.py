@@ -7,12 +7,6 @@ from api.pages.base.context import PageContext
 from api.pages.base.formatting import Options
 from api.pages.base.nomination_filter_parsing import list_cases_with_selected
 from api.pages.rounds.ballots import list_candidate_options
-from api.services.sitting_and_decision_rules import (
-    list_agenda_rules,
-    list_case_rules,
-    list_rules_of_agendas,
-    load_sitting_rulebook,
-)
 from suyton.adapters.persistence.paging import iterate_pages
 from suyton.adapters.persistence.queries.nomination_filters import NominationFilter
 from suyton.domain.errors import MixedRules
@@ -24,6 +18,12 @@ from suyton.domain.rules.sitting_and_decision_rules import CaseRules, list_sitti
 from suyton.domain.sitting.agenda_items import can_add_items
 from suyton.domain.sitting.procedure import PROCEDURE, SittingAct
 from suyton.domain.sitting.state import Sitting, build_role_scopes
+from suyton.services.sitting_and_decision_rules import (
+    list_agenda_rules,
+    list_case_rules,
+    list_rules_of_agendas,
+    load_sitting_rulebook,
+)
 
 
 def list_sittings_taking_items(ctx: PageContext) -> list[Sitting]:

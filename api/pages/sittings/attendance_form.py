@@ -5,11 +5,11 @@ from datetime import datetime, timedelta
 
 from api.pages.base.context import PageContext
 from api.pages.sittings.agenda_candidates import get_sitting_rulebook
-from api.services.opening_defaults import round_to_quarter_hour
 from suyton.domain.ballot.ballot import Meeting
 from suyton.domain.sitting.attendance import compute_attendance_quorum
 from suyton.domain.sitting.state import Sitting
 from suyton.domain.working_days import deadline_in_working_days
+from suyton.services.opening_defaults import round_to_quarter_hour
 
 
 @dataclass(frozen=True)

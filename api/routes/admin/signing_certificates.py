@@ -5,7 +5,6 @@ from functools import partial
 from fastapi import APIRouter, Request, Response
 from starlette.concurrency import run_in_threadpool
 
-from api.errors import RequestInvalid, RequestTooLarge
 from api.routes.act_route_generation import add_act_routes
 from api.routes.decisions import SIGNING_ERRORS
 from api.routes.paging import OptionalPage, paginate_list
@@ -13,8 +12,6 @@ from api.schemas import examples
 from api.schemas.request_bodies import NewCertificate, Signature
 from api.schemas.responses import Listed
 from api.schemas.signing_certificates import BindingReceipt, CertificateProblem, CertificateShown, RevocationFetching
-from api.services.papers.dependencies import PDF
-from api.services.visibility import check_visible, get_own_signing_certificate
 from api.web.auth.authentication import IdempotencyKey, SignedIn, get_request_language
 from api.web.container import ActsDep, AppContainer, Container, DatabaseDep, PaperSourcesDep
 from api.web.files import build_file_response, build_upload_form_schema, require_form_file
@@ -27,6 +24,9 @@ from suyton.domain.audit import Receipt
 from suyton.domain.decision.certificate_revocation import FetchFailure, RevocationSource, SourceKind
 from suyton.domain.decision.signing_certificates import BoundCertificate, Unbind
 from suyton.domain.roles_and_permissions import Role
+from suyton.services.errors import RequestInvalid, RequestTooLarge
+from suyton.services.papers.dependencies import PDF
+from suyton.services.visibility import check_visible, get_own_signing_certificate
 
 certificates_router = APIRouter(prefix="/certificates", tags=["certificates"], route_class=JsonRoute)
 

@@ -13,8 +13,6 @@ from fastapi.security import APIKeyCookie, HTTPAuthorizationCredentials, HTTPBea
 from fastapi.security.utils import get_authorization_scheme_param
 from starlette.concurrency import run_in_threadpool
 
-from api.errors import CsrfMissing, IdempotencyKeyMissing, NotSignedIn, SignInRefused, TokenNarrow, TokenReadsOnly
-from api.services.visibility import compute_visibility
 from api.web.auth.passkeys import needs_passkey_check
 from api.web.container import READ_METHODS, Container, get_app_container
 from api.web.openapi import KEY, KEY_LENGTH
@@ -24,6 +22,15 @@ from suyton.adapters.persistence.accounts.directory import Account
 from suyton.adapters.persistence.queries.visibility import Visibility
 from suyton.domain.roles_and_permissions import Actor
 from suyton.domain.working_days import to_local_date
+from suyton.services.errors import (
+    CsrfMissing,
+    IdempotencyKeyMissing,
+    NotSignedIn,
+    SignInRefused,
+    TokenNarrow,
+    TokenReadsOnly,
+)
+from suyton.services.visibility import compute_visibility
 from suyton.settings import Settings
 from suyton.wording import LANGUAGES, Language
 

@@ -4,14 +4,14 @@ from datetime import date
 from io import BytesIO
 from types import SimpleNamespace
 
-from api.features.list_import.people_columns import build_staff_spreadsheet_format
-from api.features.list_import.proposal_columns import build_proposal_spreadsheet_format
-from api.features.list_import.unit_columns import build_unit_spreadsheet_format
 from suyton.adapters.spreadsheets.entry_reading import parse_spreadsheet
 from suyton.adapters.spreadsheets.user_mapping import SpreadsheetMapping
 from suyton.domain.accounts.state import Office
 from suyton.domain.roles_and_permissions import Role
 from suyton.domain.rules.award_rules import CommendationKind
+from suyton.imports.people.columns import build_staff_spreadsheet_format
+from suyton.imports.proposals.columns import build_proposal_spreadsheet_format
+from suyton.imports.units.columns import build_unit_spreadsheet_format
 from suyton.wording import Wording
 from tests.adapters.spreadsheets.file_builders import build_workbook, save_workbook
 from tests.wording.awards import ALL_AWARD_RULES

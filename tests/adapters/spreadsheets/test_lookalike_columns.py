@@ -4,12 +4,12 @@ from io import BytesIO
 
 import pytest
 
-from api.features.history_import.columns import HistoryFormat
 from suyton.adapters.spreadsheets.entry_reading import parse_spreadsheet
 from suyton.adapters.spreadsheets.user_mapping import SpreadsheetMapping
+from suyton.imports.earlier_awards.columns import HistoryFormat
 from tests.adapters.spreadsheets.file_builders import save_workbook
 from tests.adapters.spreadsheets.list_reading import CONTEXT, FORMATS, NAMES, build_book, parse_book, pick_fields
-from tests.api.features.history_import.history_lists import SETTING
+from tests.imports.earlier_awards.history_lists import SETTING
 
 COMMUNE = "Xã An Lạc"
 SCHOOL = "Trường THPT An Lạc"

@@ -48,7 +48,7 @@ def as_in_earlier_release():
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr("suyton.domain.nomination.nominee_details.Particulars.lacks_state_order", lambda *_: False)
         patch.setattr("suyton.domain.nomination.candidature.requires_state_order", lambda *_: False)
-        patch.setattr("api.services.acts.nomination_builder.check_nominee_name", lambda *_: None)
+        patch.setattr("suyton.services.acts.nomination_builder.check_nominee_name", lambda *_: None)
         yield
 
 

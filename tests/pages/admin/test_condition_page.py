@@ -62,7 +62,7 @@ def test_every_remedy_is_worded(app):
 
 
 async def test_the_page_has_a_line_for_mail(visitor, populated, monkeypatch):
-    monkeypatch.setattr("api.services.background.service_health.CACHE_SECONDS", 0)
+    monkeypatch.setattr("suyton.services.background.service_health.CACHE_SECONDS", 0)
     await sign_in(visitor, "quan-tri")
     populated.database.emails.record_outage("ConnectionRefusedError")
     page = (await visitor.get("/condition")).text

@@ -9,9 +9,9 @@ from datetime import datetime, timedelta
 
 import pytest
 
-from api.services.background.member_change_relay import MemberWatch
 from suyton.domain.roles_and_permissions import Role
 from suyton.domain.working_days import HANOI, start_of_day
+from suyton.services.background.member_change_relay import MemberWatch
 from suyton.wording.locale_formats import format_day_and_month, format_local_date
 from tests.api.callers import read_problem, sign_in_client
 from tests.pages.nominations.case_pages import CASE, CASE_ID

@@ -6,7 +6,7 @@ The tests start from the cases of tests/seed-data.md, where the decision `d-0` i
 
 import pytest
 
-from api.services.rate_limits import PublicLimits, RateLimit
+from suyton.services.rate_limits import PublicLimits, RateLimit
 from tests.pages.page_reading import open_page, read_page
 
 pytestmark = pytest.mark.slow

@@ -10,10 +10,10 @@ from zipfile import ZipFile
 
 import pytest
 
-from api.services.acts.signing import SigningActs
 from suyton.domain.decision.changes_since_reading import hash_decision_content
 from suyton.domain.decision.requests import UnpublishDecision
 from suyton.domain.decision.state import DecisionKind
+from suyton.services.acts.signing import SigningActs
 from tests.api.callers import API, sign_in_client
 from tests.pages.page_reading import open_page, read_page, submit_form
 from tests.pages.signing_in import open_as, sign_in

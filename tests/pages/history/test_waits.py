@@ -13,13 +13,13 @@ import pytest
 from openpyxl import load_workbook
 
 from api.pages.history.wait_export import EXPORT_COLUMNS
-from api.services.waits import WaitLists, WaitShown
 from suyton.domain.decision.draft_review import DraftReview, ReviewStep
 from suyton.domain.decision.requests import IssueOnPaper
 from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.nomination.requests import Consult
 from suyton.domain.roles_and_permissions import Appointment, Role
 from suyton.domain.working_days import to_local_date
+from suyton.services.waits import WaitLists, WaitShown
 from suyton.wording.locale_formats import format_local_date
 from tests.api.callers import sign_in_client
 from tests.factories.blanks import MERIT

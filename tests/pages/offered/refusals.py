@@ -7,7 +7,7 @@ from http import HTTPStatus
 
 import httpx
 
-from api.services.text_limits import MAX_TEXT_LENGTH
+from suyton.services.text_limits import MAX_TEXT_LENGTH
 from tests.pages.offered.actions import Action, Filled, fill_in, list_actions, send
 from tests.pages.offered.answers import DEPENDENT_CHOICES, NOT_REFUSED
 from tests.pages.page_reading import FormRead, PageRead, open_page, read_page

@@ -8,7 +8,6 @@ from datetime import UTC, datetime
 import pytest
 from sqlalchemy import event
 
-from api.features.reports import prospects_service as prospects
 from suyton.adapters.persistence.mapping import build_fact_row
 from suyton.adapters.persistence.records import record_links
 from suyton.adapters.persistence.tables.records import SubjectRow
@@ -16,6 +15,7 @@ from suyton.adapters.persistence.transactions import Transactions
 from suyton.domain.record.fact_acts import FactStanding, RecordedFact
 from suyton.domain.record.record import Honour
 from suyton.domain.rules.award_rules import SubjectKind
+from suyton.services.features.reports import prospects
 from tests.api.callers import API, read_problem, sign_in_client
 from tests.environments.province import get_this_year
 from tests.pages.page_reading import open_page

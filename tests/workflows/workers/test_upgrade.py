@@ -15,12 +15,12 @@ from temporalio.api.workflowservice.v1 import PollWorkflowTaskQueueRequest
 from temporalio.client import RPCError, ScheduleActionStartWorkflow, WorkflowExecutionStatus, WorkflowHandle
 
 from api.routes.workflow_status import describe_case_workflow
-from api.services.temporal import workflow_upgrade
-from api.services.temporal.workflow_upgrade import RUNNING, is_outdated
 from suyton.adapters.persistence.maintenance.pending_upgrades import DELETE_PORTAL_SCHEDULE
 from suyton.adapters.temporal import TASK_QUEUE, connection
 from suyton.domain.nomination.outcomes_and_incidents import RefusalGround
 from suyton.domain.nomination.requests import Complain, Withdraw
+from suyton.services.temporal import workflow_upgrade
+from suyton.services.temporal.workflow_upgrade import RUNNING, is_outdated
 from tests.adapters.persistence.plain_sql import run_sql
 from tests.environments.offices import build_office, running_worker
 from tests.environments.province import load_rule_packs

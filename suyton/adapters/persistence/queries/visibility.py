@@ -67,7 +67,7 @@ EVERYTHING = Visibility(reads_everything=True)
 def build_visibility_conditions(
     visibility: Visibility, table: type[CaseRow] | type[NominationCountRow] = NominationRow
 ) -> list[ColumnElement[bool]]:
-    """Build SQL conditions for visible cases, mirroring ``api/services/visibility.py``."""
+    """Build SQL conditions for visible cases, mirroring ``suyton/services/visibility.py``."""
     if visibility.reads_everything:
         return []
     if table is RoundRow:

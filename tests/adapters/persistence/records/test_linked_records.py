@@ -10,7 +10,6 @@ from datetime import date
 import pytest
 from sqlalchemy import update
 
-from api.features.reports.prospects_service import list_nominable_subjects
 from suyton.adapters.persistence.queries.visibility import EVERYTHING, Visibility
 from suyton.adapters.persistence.tables.records import SubjectRow
 from suyton.domain.errors import BirthsDiffer, RatingsDiffer, RecordNotMovable, RecordsNotJoinable
@@ -33,6 +32,7 @@ from suyton.domain.record.record import (
 from suyton.domain.rules.allowance import AllowanceScope
 from suyton.domain.rules.award_rules import SubjectKind
 from suyton.domain.units.organisation import UnitEnding
+from suyton.services.features.reports.prospects import list_nominable_subjects
 from tests.factories.blanks import MERIT
 from tests.factories.held_files import HeldFiles
 from tests.factories.history_imports import finish_running_imports

@@ -15,9 +15,9 @@ from urllib.parse import parse_qs, parse_qsl, unquote_plus, urlsplit
 import httpx
 import pytest
 
-from api.features.single_sign_on import openid_flow as openid
 from suyton.adapters.persistence.database import Database
 from suyton.process import find_free_port
+from suyton.services.features.single_sign_on import openid_flow as openid
 from tests.factories.databases import set_up_province
 from tests.support.in_process import build_app, open_http_client
 from tests.support.servers.small_servers import serve_in_thread

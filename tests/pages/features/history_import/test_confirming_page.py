@@ -6,7 +6,8 @@ advanced worker; Bằng khen: certificate of merit; Tổ: team.
 
 import pytest
 
-from api.features.list_import import preview_questions, preview_rows
+from suyton.imports.preview import questions as preview_questions
+from suyton.imports.preview import rows as preview_rows
 from tests.pages.features.history_import.importing import build_pasted_table
 from tests.pages.page_reading import open_page, read_page
 from tests.pages.signing_in import sign_in

@@ -11,7 +11,6 @@ from urllib.parse import parse_qsl, urlsplit
 import pytest
 from sqlalchemy.orm import Session
 
-from api.features.reports.exceptions_service import find_procedure_departures
 from suyton.adapters.features.reports.case_names import read_case_names
 from suyton.adapters.features.reports.exceptions_store import ExceptionFilter
 from suyton.adapters.persistence.queries.visibility import EVERYTHING, Visibility
@@ -20,6 +19,7 @@ from suyton.domain.nomination.outcomes_and_incidents import Lateness
 from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.nomination.requests import PassAppraisal, Refuse, TakeBack, WaiveLateness, Withdraw
 from suyton.domain.working_days import HANOI
+from suyton.services.features.reports.exceptions import find_procedure_departures
 from tests.factories.blanks import FLAG
 from tests.factories.databases import open_test_database
 from tests.factories.registrar import Registrar

@@ -1,0 +1,1 @@
+"""The import of the awards, ratings and initiatives of earlier years."""

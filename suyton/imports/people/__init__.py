@@ -1,0 +1,1 @@
+"""The import of users and their offices."""

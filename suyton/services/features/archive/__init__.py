@@ -1,0 +1,1 @@
+"""Case files and archive packages, which can be verified offline."""

@@ -1,0 +1,1 @@
+"""The acts and workflows of an import of earlier awards. `suyton.imports` reads its spreadsheet."""

@@ -1,0 +1,1 @@
+"""The auditor's exceptions, awards by year, and who is due for an award."""

@@ -1,0 +1,42 @@
+"""Puts a cover with the warnings and the reviewers' remarks before a draft that is printed for signing by hand."""
+
+from dataclasses import replace
+
+from suyton.adapters.documents.page_images import prepend_sheets
+from suyton.domain.documents import DocumentKind
+from suyton.papers.signing_cover import build_signing_cover
+from suyton.services.acts.last_readings import LastReadings
+from suyton.services.papers.decisions import DecisionPaper, render_decision_pdf
+from suyton.services.papers.dependencies import PaperSources, Reader, RenderedFile
+
+
+def render_decision_pdf_with_cover(
+    sources: PaperSources,
+    readings: LastReadings,
+    decision_id: str,
+    paper: DecisionPaper,
+    reader: Reader,
+    *,
+    is_download: bool,
+) -> RenderedFile:
+    """Render one of a decision's papers. Only today's printed draft gets a cover, and only if there is a need."""
+    rendered_file = render_decision_pdf(sources, decision_id, paper, reader, is_download=is_download)
+    if sources.case_queries.day is not None:
+        return rendered_file
+    if paper is DecisionPaper.DRAFT and is_download:
+        readings.record_draft_pdf_shown(reader, sources.case_queries.get_decision(decision_id))
+    if paper is not DecisionPaper.PRINTED_DRAFT:
+        return rendered_file
+
+    briefed = readings.show_decisions(reader, [sources.case_queries.get_decision(decision_id)]).get(decision_id)
+    if briefed is None:
+        return rendered_file
+
+    draft = briefed.decision
+    warnings = [warning.text for warning in briefed.format_warnings_with_names(sources.wording, "vi")]
+    content = build_signing_cover(draft, warnings, sources.get_verification_url(draft), reader.at)
+    if not content["warnings"] and not content["remarks"]:
+        return rendered_file
+
+    cover = sources.render_pdf(DocumentKind.SIGNING_COVER, content, draft.stage_since, decision_id)
+    return replace(rendered_file, content=prepend_sheets(cover.content, rendered_file.content))

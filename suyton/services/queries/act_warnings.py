@@ -1,0 +1,73 @@
+"""Tells a program what a page would have warned of, or would have refused although the API accepts it."""
+
+from dataclasses import dataclass
+from datetime import datetime
+
+from suyton.adapters.persistence.database import Database
+from suyton.domain.audit import Receipt
+from suyton.domain.roles_and_permissions import Actor
+from suyton.domain.sitting.same_day_quotas import get_meeting_day, list_shared_quotas
+from suyton.services.annulled_votes import mark_annulled_results
+from suyton.services.nominee_move_warnings import MoveWarnings
+from suyton.services.papers.dependencies import PaperSources, Reader
+from suyton.services.proposal_parsing import lacks_occupation, lacks_summary, requires_choice_of_ground
+from suyton.services.queries.briefed_decisions import load_briefed_decisions
+from suyton.services.queries.warning_model import WarningShown
+from suyton.services.sitting_and_decision_rules import load_sitting_rulebook
+from suyton.services.visibility import compute_visibility
+from suyton.wording import Language, Wording
+
+
+@dataclass(frozen=True)
+class ActWarnings:
+    """Lists the warnings of an act that was done. They are read from what it stored, so a retry gets them too."""
+
+    sources: PaperSources
+    wording: Wording
+    language: Language
+    database: Database
+    actor: Actor
+    at: datetime
+
+    @property
+    def moves(self) -> MoveWarnings:
+        return MoveWarnings(self.database, self.wording, self.language, self.actor, self.at)
+
+    def list_for_proposal(self, receipt: Receipt, *, summary: str) -> tuple[WarningShown, ...]:
+        case = self.sources.case_queries.get_nomination(receipt.id)
+        warnings = []
+        if lacks_occupation(case):
+            warnings.append(self._build_warning("occupation_missing"))
+        if lacks_summary(summary):
+            warnings.append(self._build_warning("summary_missing"))
+        if not case.ground_id and requires_choice_of_ground(self.sources.rulebooks.of(case).award(case.award_id), case):
+            warnings.append(self._build_warning("ground_missing"))
+        return (*warnings, *self.moves.list_warnings([case]))
+
+    def list_for_unit_decision(self, receipt: Receipt) -> tuple[WarningShown, ...]:
+        return self.moves.list_warnings([self.sources.case_queries.get_nomination(receipt.id)])
+
+    def list_for_council_count(self, sitting_id: str) -> tuple[WarningShown, ...]:
+        """Warn of each quota of which another sitting of that day has used places."""
+        queries = self.sources.case_queries
+        sitting = queries.get_sitting(sitting_id)
+        rulebook = load_sitting_rulebook(queries, self.sources.rulebooks, sitting)
+        stored_sittings = queries.list_sittings_of_day(get_meeting_day(sitting))
+        sittings_of_day = [mark_annulled_results(queries, stored_sitting) for stored_sitting in stored_sittings]
+        return tuple(
+            self._build_warning(
+                "quota_used_that_day", award=quota.award_id, used=str(quota.used_places), quota=str(quota.places)
+            )
+            for quota in list_shared_quotas(sitting, sittings_of_day, rulebook)
+        )
+
+    def list_for_draft(self, receipt: Receipt) -> tuple[WarningShown, ...]:
+        """List the warnings that the draft's briefing has now."""
+        draft = self.sources.case_queries.get_decision(receipt.id)
+        reader = Reader(self.actor, self.at, compute_visibility(self.sources.case_queries, self.actor, self.at))
+        briefed = load_briefed_decisions(self.database, self.sources, reader, [draft]).get(draft.id)
+        warnings = briefed.format_warnings_with_names(self.wording, self.language) if briefed else []
+        return tuple(WarningShown(warning.code, warning.text) for warning in warnings)
+
+    def _build_warning(self, code: str, **params: str) -> WarningShown:
+        return WarningShown(code, self.wording.format_message(self.language, f"act_warning.{code}", **params))

@@ -1,0 +1,101 @@
+"""Loads decisions as their reviewers, signer and records clerk are shown them: today's words, prizes and warnings."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+from functools import cache
+
+from suyton.adapters.persistence.database import Database
+from suyton.domain.decision.signer_briefing import Briefing
+from suyton.domain.decision.state import Decision
+from suyton.services.papers.decisions import add_expected_prizes
+from suyton.services.papers.dependencies import PaperSources, Reader
+from suyton.services.queries.signer_briefings import DecisionWarning, list_decision_warnings, load_briefings
+from suyton.services.texts.briefing_text import format_unusual_fact
+from suyton.wording import Language, Wording
+
+NUMBERING_WARNING_CODES = frozenset({"number_missing", "next_number_unconfirmed"})
+"""Numbering refuses for these, and its form asks for what is missing."""
+
+
+@dataclass(frozen=True)
+class BriefingWarning:
+    """Something to weigh before approving."""
+
+    code: str
+    """Its kind, such as `negative_opinion` or `wage_changed`. A later release may add others."""
+    nomination_id: str | None
+    """The nomination that it concerns; null if it concerns the whole decision."""
+    text: str
+    """The warning in the caller's language."""
+
+
+@dataclass(frozen=True)
+class BriefedDecision:
+    decision: Decision
+    """A draft has the names and prizes that a signature would print now."""
+    briefing: Briefing
+    decision_warnings: tuple[DecisionWarning, ...]
+
+    @property
+    def warnings_to_weigh(self) -> list[DecisionWarning]:
+        return [warning for warning in self.decision_warnings if warning.code not in NUMBERING_WARNING_CODES]
+
+    @property
+    def is_unusual(self) -> bool:
+        return bool(self.warnings_to_weigh or self.briefing.unusual_counts)
+
+    def format_warnings(self, wording: Wording, language: Language) -> tuple[BriefingWarning, ...]:
+        """List the warnings about the whole decision, and then those about each recipient, the gravest first."""
+        warnings = [
+            BriefingWarning(warning.code, None, wording.format_message(language, warning.message_key, **warning.facts))
+            for warning in self.decision_warnings
+        ]
+        for recipient_briefing in self.briefing.unusual_first:
+            nomination_id = recipient_briefing.recipient.nomination_id
+            for fact in recipient_briefing.unusual:
+                text = format_unusual_fact(wording, language, fact)
+                warnings.append(BriefingWarning(fact.kind.value, nomination_id, text))
+        return tuple(warnings)
+
+    def format_warnings_with_names(self, wording: Wording, language: Language) -> list[BriefingWarning]:
+        """List the warnings, each beginning with the recipient whom it concerns."""
+        labels_by_id = {briefing.recipient.nomination_id: briefing.label for briefing in self.briefing.recipients}
+        return [
+            replace(warning, text=f"{labels_by_id[warning.nomination_id]}. {warning.text}")
+            if warning.nomination_id
+            else warning
+            for warning in self.format_warnings(wording, language)
+        ]
+
+
+def load_briefed_decisions(
+    database: Database,
+    sources: PaperSources,
+    reader: Reader,
+    stored_decisions: Sequence[Decision],
+    *,
+    is_shown: bool = True,
+) -> dict[str, BriefedDecision]:
+    """Map the id of each decision whose briefing the reader may read to that briefing.
+
+    Unless `is_shown`, the reader is not logged as having read a disciplinary measure.
+    """
+    priced_decisions = add_expected_prizes(sources, stored_decisions, reader.at)
+    briefings_by_id = load_briefings(database, sources.rulebooks, reader, priced_decisions, is_shown=is_shown)
+
+    get_actor = cache(database.accounts.get_actor)
+    briefed_decisions = {}
+    for stored_decision, priced_decision in zip(stored_decisions, priced_decisions, strict=True):
+        if briefing := briefings_by_id.get(stored_decision.id):
+            signer_id = stored_decision.signer_id
+            signer = reader.actor if reader.actor.account_id == signer_id else get_actor(signer_id)
+            warnings = list_decision_warnings(database, sources, stored_decision, priced_decision, signer, reader.at)
+            decision = _with_briefed_names(priced_decision, briefing)
+            briefed_decisions[decision.id] = BriefedDecision(decision, briefing, tuple(warnings))
+    return briefed_decisions
+
+
+def _with_briefed_names(decision: Decision, briefing: Briefing) -> Decision:
+    recipients_by_id = {brief.recipient.nomination_id: brief.recipient for brief in briefing.recipients}
+    recipients = (recipients_by_id.get(recipient.nomination_id, recipient) for recipient in decision.recipients)
+    return replace(decision, recipients=tuple(recipients))
