@@ -17,7 +17,7 @@ from suyton.domain.units.unit_procedure import UNIT_MANAGER_ROLES
 from suyton.imports.context import ImportContext
 from suyton.imports.importer import RowResult, SpreadsheetImport, SpreadsheetPlan, SpreadsheetSource
 from suyton.imports.people import columns as people_columns
-from suyton.imports.people import importer as people_import
+from suyton.imports.people.importer import list_vacant_office_template_rows, plan_people_import
 from suyton.imports.plan import (
     ImportPlan,
     count_done_steps,
@@ -26,7 +26,7 @@ from suyton.imports.plan import (
     summarize_steps_for_preview,
 )
 from suyton.imports.units import columns as unit_columns
-from suyton.imports.units import importer as unit_import
+from suyton.imports.units.importer import list_unit_template_rows, plan_units_import
 
 
 @dataclass(frozen=True)
@@ -48,17 +48,17 @@ class SetupImport:
 SETUP_IMPORTS = {
     "units": SetupImport(
         list_template_columns=unit_columns.list_template_columns,
-        list_template_rows=unit_import.list_unit_template_rows,
+        list_template_rows=list_unit_template_rows,
         build_format=unit_columns.build_unit_spreadsheet_format,
-        plan=unit_import.plan_units_import,
+        plan=plan_units_import,
         roles=UNIT_MANAGER_ROLES,
         next_url="/blocs",
     ),
     "people": SetupImport(
         list_template_columns=people_columns.list_template_columns,
-        list_template_rows=people_import.list_vacant_office_template_rows,
+        list_template_rows=list_vacant_office_template_rows,
         build_format=people_columns.build_staff_spreadsheet_format,
-        plan=people_import.plan_people_import,
+        plan=plan_people_import,
         roles=(Role.ADMINISTRATOR,),
         next_url="/people?only=waiting",
     ),

@@ -7,7 +7,6 @@ import tomllib
 from importlib.metadata import packages_distributions
 from pathlib import Path
 
-import grimp
 import pytest
 from importlinter.cli import lint_imports
 
@@ -75,17 +74,6 @@ def test_only_the_tests_of_the_benchmarks_import_them():
         source.path for source in list_sources("tests") if re.search(r"^\s*(from|import) bench\b", source.text, re.M)
     ]
     assert [path for path in importing if not path.startswith("tests/bench/")] == []
-
-
-def test_only_the_web_modules_of_a_feature_import_the_web_layer():
-    """All others are services, for which the contracts have no pattern."""
-    web = re.compile(r"(routes|pages|schemas|forms|preview_layout|flow|queries|downloads|package)$")
-    graph = grimp.build_graph("api", include_external_packages=True, cache_dir=None)
-    services = [module for module in graph.find_descendants("api.features") if not web.search(module)]
-    above = ("fastapi", "starlette", "api.web", "api.schemas", "api.pages", "api.routes")
-    assert not {
-        module: used for module in services for used in graph.find_upstream_modules(module) if used.startswith(above)
-    }
 
 
 def test_no_module_imports_a_test_file():

@@ -44,7 +44,9 @@ def list_parameters(source: Source) -> Iterator[ast.arg]:
 def test_a_handlers_parameter_is_named_for_what_it_is(name):
     named = [
         source.place(argument)
-        for source in list_sources("workflows", "activities", "api", "suyton/domain")
+        for source in list_sources(
+            "workflows", "activities", "api", "suyton/imports", "suyton/services", "suyton/domain"
+        )
         for argument in list_parameters(source)
         if argument.arg == name
     ]

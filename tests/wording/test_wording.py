@@ -141,7 +141,8 @@ def test_every_key_that_pages_and_templates_use_exists(language):
 
 
 def test_no_page_sentence_lies_unused():
-    text = read_pages((ROOT / "api").rglob("*.py"))
+    folders = ("api", "suyton/imports", "suyton/services")
+    text = read_pages(path for folder in folders for path in (ROOT / folder).rglob("*.py"))
     used = find_wording_keys(text) | {f"page.{page_name}.title" for page_name in re.findall(r'"([a-z]+)"', text)}
     written = {key for key in WORDING.sentences["vi"] if key.startswith(("page.", "fault."))}
     assert written - used == set()

@@ -3,11 +3,11 @@
 from fastapi import APIRouter
 from starlette.responses import Response
 
+from api.features.archive.package_download import stream_archive_package
 from api.pages.admin.provinces import check_archive_access
 from api.pages.base.dependencies import SignedIn
 from api.schemas.fields import Year
 from api.web.route_classes import SnapshotRoute
-from suyton.services.features.archive.package import stream_archive_package
 
 router = APIRouter(prefix="/provinces", route_class=SnapshotRoute)
 

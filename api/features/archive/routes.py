@@ -3,16 +3,17 @@
 from fastapi import APIRouter, Response
 from starlette.responses import StreamingResponse
 
+from api.features.archive.package_download import stream_archive_package
 from api.routes.read_dependencies import CallerVisibility
 from api.schemas.fields import Year
 from api.web.auth.authentication import SignedIn
 from api.web.container import AppContainer
+from api.web.files import stream_file
 from api.web.openapi_responses import describe_errors
 from api.web.route_classes import JsonRoute
 from suyton.domain import errors
 from suyton.services.errors import CaseFileRestricted, ExportsBusy, LogUnsigned
 from suyton.services.features.archive import case_files
-from suyton.services.features.archive.package import stream_archive_package
 from suyton.services.papers.dependencies import Reader
 from suyton.services.visibility import check_visible
 
@@ -36,7 +37,11 @@ def download_nomination_case_file(
     An inspector can check them offline with `suyton verify case`. Only for users who may read the
     whole province.
     """
-    return case_files.stream_nomination_case_file(container, Reader(caller.actor, caller.at, visibility), nomination_id)
+    reader = Reader(caller.actor, caller.at, visibility)
+    case_file = case_files.build_nomination_case_file(
+        container.database, container.paper_sources, reader, nomination_id
+    )
+    return stream_file(case_file, f"nomination-{nomination_id}.zip")
 
 
 @decisions_router.get(
@@ -50,7 +55,9 @@ def download_decision_case_file(
     decision_id: str, caller: SignedIn, visibility: CallerVisibility, container: AppContainer
 ) -> StreamingResponse:
     """Download the case file for an inspector. Each nomination has a separate case file."""
-    return case_files.stream_decision_case_file(container, Reader(caller.actor, caller.at, visibility), decision_id)
+    reader = Reader(caller.actor, caller.at, visibility)
+    case_file = case_files.build_decision_case_file(container.database, container.paper_sources, reader, decision_id)
+    return stream_file(case_file, f"decision-{decision_id}.zip")
 
 
 @archive_router.get(

@@ -98,7 +98,7 @@ def show_statistics(ctx: SignedIn) -> Response:
         processing_time=_build_processing_time_chart(ctx, figures.pace),
         worker_shares=worker_shares,
         counts_by_field=_count_honours_by_kind(figures.honoured),
-        exemplar_counts=count_exemplars(ctx.container, ctx.province_id, filters.year, ctx.past_day),
+        exemplar_counts=count_exemplars(ctx.container.database, ctx.province_id, filters.year, ctx.past_day),
         imported_counts_by_award=_count_imported_awards(ctx, filters.year),
         province=find_sole_readable_province(ctx),
         get_reporting_period=get_reporting_period,

@@ -69,4 +69,4 @@ def get_exemplar_counts(
     year: YearOrDefault, province_id: CallerProvince, container: AppContainer, on: AsOf = None
 ) -> ExemplarCounts:
     """Count the exemplars that the caller's province published, and adoptions begun and completed."""
-    return count_exemplars(container, province_id, year, on)
+    return count_exemplars(container.database, province_id, year, on)

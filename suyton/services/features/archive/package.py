@@ -3,13 +3,10 @@
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from io import BytesIO
-from itertools import chain
 from typing import Any, BinaryIO
 
-from fastapi.responses import StreamingResponse
-
-from api.web.container import Container
 from suyton.adapters.features.archive.bagit_zip import stream_bagit_zip
+from suyton.adapters.persistence.database import Database
 from suyton.adapters.spreadsheets.cells import Value
 from suyton.adapters.spreadsheets.lazy_writers import list_export
 from suyton.domain.case_references import parse_chain
@@ -19,7 +16,7 @@ from suyton.domain.errors import NothingToHandOver
 from suyton.domain.working_days import HANOI, to_local_date
 from suyton.services.errors import LogUnsigned
 from suyton.services.features.archive.case_files import build_case_file, list_named_papers
-from suyton.services.papers.dependencies import Reader
+from suyton.services.papers.dependencies import PaperSources, Reader
 from suyton.services.queries.archive_retention import (
     Dossier,
     format_dossier_title,
@@ -28,42 +25,14 @@ from suyton.services.queries.archive_retention import (
     list_awaiting_handover,
     list_missing_papers,
 )
-from suyton.services.rate_limits import ExportSlots
-
-
-def stream_archive_package(container: Container, province_id: str, year: int, reader: Reader) -> StreamingResponse:
-    """Stream a ZIP of the year's dossiers that the archive has not yet received.
-
-    Raises:
-        NothingToHandOver: none is left, or the year has not ended.
-        ApiFault: the service has no signed transparency log, or no export slot is free.
-    """
-    today = to_local_date(reader.at)
-    dossiers = list_awaiting_handover(container.database, container.rulebooks, province_id, year, today)
-    if not dossiers:
-        raise NothingToHandOver(year=year)
-    if container.database.transparency_log.public_key is None:
-        raise LogUnsigned()
-
-    package = ArchivePackage(container, province_id, year, dossiers, reader)
-    headers = {"Content-Disposition": f'attachment; filename="{package.name}.zip"'}
-    # Start the generator while an error response is still possible. Once started, it always
-    # releases its slot.
-    chunks = _stream_holding_export_slot(container.exports, package.stream_zip())
-    body = chain([next(chunks)], chunks)
-    return StreamingResponse(body, media_type="application/zip", headers=headers)
-
-
-def _stream_holding_export_slot(slots: ExportSlots, chunks: Iterator[bytes]) -> Iterator[bytes]:
-    with slots.hold_slot():
-        yield from chunks
 
 
 @dataclass(frozen=True)
 class ArchivePackage:
     """A BagIt package: one verifiable case file per dossier, plus tables of contents."""
 
-    container: Container
+    database: Database
+    sources: PaperSources
     province_id: str
     year: int
     dossiers: Sequence[Dossier]
@@ -74,7 +43,7 @@ class ArchivePackage:
         return f"nop-luu-{self.province_id}-{self.year}"
 
     def stream_zip(self) -> Iterator[bytes]:
-        province = self.container.case_queries.get_province(self.province_id)
+        province = self.sources.case_queries.get_province(self.province_id)
         bag_info = {
             "Source-Organization": province.standing_body_name,
             "External-Identifier": self.name,
@@ -88,11 +57,11 @@ class ArchivePackage:
         paper_rows: list[Sequence[Value]] = []
         for number, case in enumerate(self.dossiers, start=1):
             path = f"ho-so/{make_safe_file_name(f'{number:04} {case.title}', 'zip')}"
-            yield path, build_case_file(self.container, self.reader, case)
+            yield path, build_case_file(self.database, self.sources, self.reader, case)
 
-            entries = self.container.case_queries.list_chain_entries(case.chain)
-            named_papers = list_named_papers(self.container, (audit_entry.entry for audit_entry in entries))
-            missing_papers = [paper for *_, paper in named_papers if not self.container.store.has(paper.sha256)]
+            entries = self.sources.case_queries.list_chain_entries(case.chain)
+            named_papers = list_named_papers(self.sources, (audit_entry.entry for audit_entry in entries))
+            missing_papers = [paper for *_, paper in named_papers if not self.sources.store.has(paper.sha256)]
             dossier_rows.append(self._build_dossier_index_row(number, case, path, len(named_papers), missing_papers))
             for position, (file_name, entry, paper) in enumerate(named_papers, start=1):
                 kind_label = self._translate_code("paper", paper.kind)
@@ -107,7 +76,7 @@ class ArchivePackage:
         self, number: int, case: Dossier, path: str, paper_count: int, missing_papers: Sequence[DocumentReference]
     ) -> Sequence[Value]:
         missing_kinds = [
-            *list_missing_papers(case, self.container.rulebooks),
+            *list_missing_papers(case, self.sources.rulebooks),
             *(paper.kind for paper in missing_papers),
         ]
         missing_labels = ", ".join(self._translate_code("paper", kind) for kind in dict.fromkeys(missing_kinds))
@@ -127,12 +96,29 @@ class ArchivePackage:
         )
 
     def _build_index_workbook(self, vocabulary: str, rows: Sequence[Sequence[Value]]) -> BinaryIO:
-        sentences = self.container.wording.sentences["vi"]
+        sentences = self.sources.wording.sentences["vi"]
         headings = [heading for key, heading in sentences.items() if key.startswith(f"{vocabulary}.")]
         return BytesIO(list_export.build_xlsx_bytes(self._translate_code("archive_list", vocabulary), headings, rows))
 
     def _translate_code(self, vocabulary: str, code: str) -> str:
-        return self.container.wording.get_label("vi", vocabulary, code)
+        return self.sources.wording.get_label("vi", vocabulary, code)
 
     def _format_archive_text(self, key: str, **params: Any) -> str:
-        return self.container.wording.format_message("vi", f"archive.{key}", **params)
+        return self.sources.wording.format_message("vi", f"archive.{key}", **params)
+
+
+def prepare_archive_package(
+    database: Database, sources: PaperSources, reader: Reader, province_id: str, year: int
+) -> ArchivePackage:
+    """Select the year's dossiers that the archive has not yet received.
+
+    Raises:
+        NothingToHandOver: none is left, or the year has not ended.
+        LogUnsigned: the service has no signed transparency log.
+    """
+    dossiers = list_awaiting_handover(database, sources.rulebooks, province_id, year, to_local_date(reader.at))
+    if not dossiers:
+        raise NothingToHandOver(year=year)
+    if database.transparency_log.public_key is None:
+        raise LogUnsigned()
+    return ArchivePackage(database, sources, province_id, year, dossiers, reader)
