@@ -2,10 +2,13 @@
 
 from dataclasses import dataclass
 from datetime import datetime
+from typing import TYPE_CHECKING
 
 from activities.error_conversion import activity_with_final_refusals
 from suyton.domain.case_messages import Message
-from suyton.ports import Messages
+
+if TYPE_CHECKING:
+    from suyton.adapters.persistence.cases.messages import SqlMessages
 
 
 @dataclass(frozen=True)
@@ -18,7 +21,7 @@ class RefusedMessage:
 
 
 class MessageActivities:
-    def __init__(self, messages: Messages) -> None:
+    def __init__(self, messages: "SqlMessages") -> None:
         self._messages = messages
 
     @activity_with_final_refusals

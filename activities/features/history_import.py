@@ -1,10 +1,14 @@
 """The activities that import earlier awards and undo such an import, one batch at a time."""
 
 from dataclasses import dataclass
+from typing import TYPE_CHECKING
 
 from temporalio import activity
 
-from suyton.ports import DocumentStore, HistoryImports
+from suyton.ports import DocumentStore
+
+if TYPE_CHECKING:
+    from suyton.adapters.features.history_import.store import SqlHistoryImports
 
 
 @dataclass(frozen=True)
@@ -21,7 +25,7 @@ class HistoryImportActivities:
     Every error is retried: a missing batch file can be restored, and an import that is stuck can be undone.
     """
 
-    def __init__(self, imports: HistoryImports, documents: DocumentStore) -> None:
+    def __init__(self, imports: "SqlHistoryImports", documents: DocumentStore) -> None:
         self._imports = imports
         self._documents = documents
 

@@ -5,6 +5,7 @@ from datetime import datetime
 
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.queries.visibility import Visibility
+from suyton.adapters.persistence.records.subject_records import SqlSubjectRecords
 from suyton.domain.errors import SubjectElsewhere, Unknown
 from suyton.domain.nomination.redaction import hide_complaint_as_hold_cause
 from suyton.domain.nomination.state import Nomination
@@ -14,7 +15,6 @@ from suyton.domain.record.record import FactKind, RecordedHold, SubjectRecord
 from suyton.domain.roles_and_permissions import Actor, Role
 from suyton.domain.units.organisation import UnitHistories
 from suyton.domain.working_days import to_local_date
-from suyton.ports import SubjectRecords
 from suyton.services.visibility import check_visible, may_read_unit_data
 
 
@@ -48,7 +48,7 @@ def log_sensitive_record_read(database: Database, subject_file: SubjectFile, act
             database.user_data.log_discipline_read(record_id, subject_file.subject.unit_id, actor, at)
 
 
-def get_visible_subject_record(records: SubjectRecords, record_id: str, visibility: Visibility) -> SubjectRecord:
+def get_visible_subject_record(records: SqlSubjectRecords, record_id: str, visibility: Visibility) -> SubjectRecord:
     """Load a subject's record with only its confirmed or decided facts; raise Unknown if the user may not read it."""
     check_visible(may_read_unit_data(visibility, records.subject(record_id).unit_id), "subject", record_id)
     return redact_holds_in_subject_record(records.record(record_id, None, visibility.record_unit_ids), visibility)
@@ -70,7 +70,7 @@ def log_verdict_read(database: Database, record: SubjectRecord, actor: Actor, at
 
 
 def read_nominee_record(
-    records: SubjectRecords, nomination: Nomination, visibility: Visibility, until: datetime | None
+    records: SqlSubjectRecords, nomination: Nomination, visibility: Visibility, until: datetime | None
 ) -> SubjectRecord:
     """Load the nominee's record.
 
@@ -103,7 +103,7 @@ def redact_holds_in_subject_record(record: SubjectRecord, visibility: Visibility
     return replace(record, holds=tuple(map(hide_complaint_as_hold_cause, record.holds)))
 
 
-def get_visible_subject_facts(records: SubjectRecords, record_id: str, visibility: Visibility) -> SubjectFile:
+def get_visible_subject_facts(records: SqlSubjectRecords, record_id: str, visibility: Visibility) -> SubjectFile:
     """Load all facts about a person or unit, confirmed or not; raise Unknown if the user may not read them."""
     subject_file = records.file(record_id, visibility.record_unit_ids)
     check_visible(may_read_unit_data(visibility, subject_file.subject.unit_id), "subject", record_id)

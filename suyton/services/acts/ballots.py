@@ -22,7 +22,7 @@ class BallotActs:
     async def cast_vote(
         self, actor: Actor, key: str, ballot_id: str, choices: Choices, default_choice: Choice | None = None
     ) -> BallotReceipt:
-        """Store a vote, and after the last one wait for the count; raise as `BallotBox.cast` does."""
+        """Store a vote, and after the last one wait for the count; raise as `SqlBallotBox.cast` does."""
         _, act_id, now = get_actor_key_and_time(actor, key)
         receipt = await run_in_threadpool(
             self.database.ballot_box.cast, ballot_id, actor, choices, act_id, now, default_choice

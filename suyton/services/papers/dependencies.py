@@ -14,6 +14,7 @@ from suyton.adapters.persistence.accounts.user_data import UserDataStore
 from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.adapters.persistence.decisions.hand_signed_entry import PaperEntries
 from suyton.adapters.persistence.queries.visibility import Visibility
+from suyton.adapters.persistence.records.subject_records import SqlSubjectRecords
 from suyton.domain.decision.issuing import build_verification_url
 from suyton.domain.decision.state import Decision, Recipient
 from suyton.domain.documents import DocumentKind, DocumentReference
@@ -26,7 +27,7 @@ from suyton.domain.rules.rulebook import AwardRule, Rulebook
 from suyton.domain.working_days import to_local_date
 from suyton.papers.award_names import format_full_award_name
 from suyton.papers.issuing_office import IssuingOffice
-from suyton.ports import DecisionPapers, DocumentStore, Rulebooks, SubjectRecords
+from suyton.ports import DecisionPapers, DocumentStore, Rulebooks
 from suyton.wording import Wording
 
 PDF = "application/pdf"
@@ -82,7 +83,7 @@ class PaperSources:
     """The dependencies for rendering papers, built once at startup."""
 
     case_queries: CaseQueries
-    subject_records: SubjectRecords
+    subject_records: SqlSubjectRecords
     rulebooks: Rulebooks
     renderer: TypstRenderer
     decision_renderer: DecisionPapers

@@ -48,7 +48,10 @@ class SqlVerifications(Queries):
         self._marks = marks
 
     def verify(self, key: str, documents: DocumentStore | None = None, before: str = "") -> Verification:
-        """Verify the audit log once for each ``key``. ``before`` is its hash from an earlier verification, if any."""
+        """Verify the audit log once for each ``key``. ``before`` is its hash from an earlier verification, if any.
+
+        With ``documents``, every referenced file is read too, and the leftover files of destroyed dossiers are deleted.
+        """
         jobs = ScheduledJobs(self._transactions)
         try:
             result = self._find_stored_result(key) or self._verify_and_store(key, documents, before)
