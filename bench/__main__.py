@@ -12,7 +12,7 @@ compares their counts and CPU time. ``python -m bench --help`` lists the options
 
 ``python -m bench eligibility`` measures eligibility checks alone; it needs no Temporal.
 
-``python -m bench ballots`` compares casting and counting with bare commits and workflow updates.
+``python -m bench ballots`` measures casting and counting, and compares casting with bare commits.
 
 ``python -m bench papers`` measures rendering a decision by its number of recipients, and each step
 from rendering to storage.

@@ -15,7 +15,6 @@ import httpx
 import uvloop
 
 from bench.bare import BareLoad, bare_worker
-from bench.by_hand import run_by_hand
 from bench.counts import TEMPORAL_COUNTS, Histories, read_histories
 from bench.launcher import BACKGROUND, COMMIT, FEED, REQUESTS
 from bench.load import TimedPlayer
@@ -174,7 +173,6 @@ async def _report(shape: Workload, statements: int) -> None:
         row("", "service", "bare engine"),
         *count_rows(service_run, bare_run),
         *_time_rows(service_run, bare_run),
-        row("  by hand, no engine", await asyncio.to_thread(run_by_hand) * 1000),
         "",
         row("MB of memory", "at rest", "afterwards"),
         *(row(f"  {name}", memory_at_rest[name] / 1e6, memory_afterwards[name] / 1e6) for name in memory_at_rest),

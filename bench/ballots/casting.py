@@ -1,9 +1,5 @@
-"""Throughput of the ballot box, compared with two baselines on the same database.
+"""Throughput of the ballot box, compared with its upper bound: single-row commits on the same database."""
 
-Bare single-row commits are the upper bound. Votes as workflow updates are the alternative design.
-"""
-
-import asyncio
 import threading
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
@@ -15,7 +11,6 @@ from statistics import median
 from sqlalchemy import Engine, text
 
 from bench.ballots.slates import new_ballot, papers
-from bench.ballots.updates import updates_per_second
 from bench.measuring import seconds_of, temporary_home
 from suyton.adapters.ballot_encryption.key_folder import FolderKeys
 from suyton.adapters.persistence.database import Database
@@ -32,11 +27,11 @@ CLIENTS = (1, 8)
 
 def report() -> None:
     """Print the throughput for each database and number of clients."""
-    print("\npapers through the box      ÷ updates   ÷ commits   papers/s  updates/s  commits/s")
+    print("\npapers through the box      ÷ commits   papers/s  commits/s")
     with temporary_home() as home:
         for database in _databases(home):
             for clients in CLIENTS:
-                asyncio.run(_compare(home, database, clients))
+                _compare(database, clients)
 
 
 def _databases(home: Path) -> Iterator[Database]:
@@ -57,24 +52,20 @@ def migrated(home: Path, url: str = "") -> Iterator[Database]:
         yield database
 
 
-async def _compare(home: Path, database: Database, clients: int) -> None:
-    """Alternate the three measurements, so that other load on the machine affects all equally."""
+def _compare(database: Database, clients: int) -> None:
+    """Alternate the two measurements, so that other load on the machine affects both equally."""
     _make_table(database.engine)
     vote_rates = []
     commit_rates = []
-    update_rates = []
     for _ in range(ROUNDS):
         commit_rates.append(commits_per_second(database.engine, clients))
         vote_rates.append(papers_per_second(database, clients))
-        update_rates.append(await updates_per_second(home, database, clients))
 
     vote_rate = median(vote_rates)
     commit_rate = median(commit_rates)
-    update_rate = median(update_rates)
     print(
         f"{database.engine.dialect.name:<12}{clients:>3} client{'s' if clients > 1 else ' '}     "
-        f"{vote_rate / update_rate:10.1f}  {vote_rate / commit_rate:10.3f} "
-        f"{vote_rate:10.0f} {update_rate:10.0f} {commit_rate:10.0f}"
+        f"{vote_rate / commit_rate:10.3f} {vote_rate:10.0f} {commit_rate:10.0f}"
     )
 
 

@@ -1,9 +1,6 @@
-"""The Temporal workflows that the ballot benchmarks measure."""
+"""The Temporal workflow that the ballot benchmarks measure."""
 
-from collections.abc import Callable
-from datetime import timedelta
-
-from temporalio import activity, workflow
+from temporalio import workflow
 
 from activities.ballot_boxes import BallotActivities, BoxAct
 from suyton.domain.ballot.ballot import Ballot, Tally
@@ -40,35 +37,3 @@ class HeldBallot:
     @workflow.signal
     def votes_cast(self, turnout: VotesCast) -> None:
         self._votes_cast = max(self._votes_cast, turnout.cast)
-
-
-class VoteActivities:
-    def __init__(self, keep: Callable[[], None]) -> None:
-        self._keep = keep
-
-    @activity.defn
-    def keep_vote(self, choices: dict[str, str]) -> None:
-        """Commit one row, the minimum that a vote needs."""
-        self._keep()
-
-
-@workflow.defn
-class VotesAsUpdates:
-    """Accepts the expected number of votes, each as an update, then completes."""
-
-    @workflow.init
-    def __init__(self, expected: int) -> None:
-        self._left = expected
-
-    @workflow.run
-    async def run(self, expected: int) -> None:
-        await workflow.wait_condition(lambda: self._left <= 0)
-        await workflow.wait_condition(workflow.all_handlers_finished)
-
-    @workflow.update
-    async def vote(self, choices: dict[str, str]) -> int:
-        await workflow.execute_local_activity_method(
-            VoteActivities.keep_vote, choices, start_to_close_timeout=timedelta(seconds=10)
-        )
-        self._left -= 1
-        return self._left
