@@ -5,7 +5,7 @@ from datetime import timedelta
 import pytest
 
 from suyton.domain.sitting.requests import Postpone
-from tests.environments.offices import build_office, run_office, running_worker, terminate_workflows
+from tests.environments.offices import run_office, terminate_workflows
 from tests.support.case_driver import FIRST_UNIT
 from tests.support.waiting import wait_until
 from workflows.messages import RoundCase
@@ -40,8 +40,7 @@ async def test_a_moved_deadline_begins_a_new_wait(time_skipping, sqlite_database
 
 
 async def test_a_reminder_that_fell_due_while_the_case_was_lost_is_sent(time_skipping, sqlite_database):
-    office = build_office(time_skipping, sqlite_database)
-    async with running_worker(office):
+    async with run_office(time_skipping, sqlite_database) as office:
         await office.open_round(timedelta(days=30))
         await terminate_workflows(office)
         await time_skipping.sleep(timedelta(days=29, hours=12))
@@ -50,4 +49,3 @@ async def test_a_reminder_that_fell_due_while_the_case_was_lost_is_sent(time_ski
         case = RoundCase(office.round, office.rulebook)
         await office.start_workflow("BlocRoundWorkflow", office.round_chain, case)
         await wait_until(lambda: office.count_notices(unit), lambda told: told == {"scores_reminder": 1})
-        await terminate_workflows(office)
