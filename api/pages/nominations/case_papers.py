@@ -8,6 +8,7 @@ from api.pages.base.context import PageContext
 from api.pages.nominations.view_model import NominationView
 from api.web.templating import build_paper_download_url
 from suyton.adapters.documents.uploads.previews import PREVIEWABLE_MEDIA_TYPES
+from suyton.adapters.spreadsheets.cells import FileUnusable
 from suyton.adapters.spreadsheets.legacy_encodings import decode_guessed_legacy_font, decode_text_file
 from suyton.domain.documents import MEDIA_TYPES, OTHER_KIND, DocumentKind, DocumentReference
 from suyton.domain.errors import DomainError
@@ -145,6 +146,6 @@ def _preview_uploaded_paper(ctx: PageContext, paper: DocumentReference) -> Paper
                 text = decode_text_file(content.read())
             notice = ctx.say("page.paper.text_cut") if len(text) > MAX_TEXT_PREVIEW_LENGTH else ""
             return PaperPreview(text=decode_guessed_legacy_font(text[:MAX_TEXT_PREVIEW_LENGTH]), notice=notice)
-    except DomainError:  # unreadable, or missing from the store
+    except (DomainError, FileUnusable):  # unreadable, or missing from the store
         return PaperPreview(notice=ctx.say("page.nomination.not_opened"))
     return PaperPreview(notice=ctx.say("page.nomination.not_shown"))

@@ -1,12 +1,15 @@
 """Decodes text typed in legacy Vietnamese fonts: ``NguyÔn`` in .VnTime is ``Nguyễn``."""
 
+import math
 import re
 import unicodedata
 from collections import Counter
 from dataclasses import replace
 from functools import lru_cache
 
-from suyton.adapters.spreadsheets.cells import Row
+from charset_normalizer import from_bytes
+
+from suyton.adapters.spreadsheets.cells import FileUnusable, Row
 
 _SAMPLE_BYTES = 50_000
 
@@ -82,18 +85,20 @@ def decode_guessed_legacy_font(text: str) -> str:
 
 
 def decode_text_file(content: bytes) -> str:
-    """Decode UTF-16 with a BOM, UTF-8, the Vietnamese Windows code page, or a legacy font's bytes."""
-    if content.startswith((b"\xff\xfe", b"\xfe\xff")):
-        return content.decode("utf-16", "replace")
-    try:
-        return content.decode("utf-8-sig")
-    except UnicodeDecodeError:
-        sample = content[:_SAMPLE_BYTES]
+    """Decode UTF-8, UTF-16, the Vietnamese Windows code page, or a legacy font's bytes; raise FileUnusable."""
+    # The library rates lists of names and symbols as noise, so its rating neither drops an encoding nor chooses one.
+    matches = from_bytes(content, cp_isolation=["utf_8", "utf_16", "cp1258"], threshold=math.inf)
+    if not matches:
+        raise FileUnusable("no_workbook")
+    match = min(matches, key=lambda match: match.encoding == "cp1258")
+    if match.encoding == "cp1258" and _is_in_legacy_font(content[:_SAMPLE_BYTES]):
+        return content.decode("cp1252")  # `decode_guessed_legacy_font` converts it
+    return str(match)
 
-    windows_syllable_count = count_valid_accented_syllables(sample.decode("cp1258", "replace"))
-    if count_valid_accented_syllables(decode_guessed_legacy_font(sample.decode("latin-1"))) > windows_syllable_count:
-        return content.decode("cp1252", "replace")  # `decode_guessed_legacy_font` converts it
-    return content.decode("cp1258", "replace")
+
+def _is_in_legacy_font(content: bytes) -> bool:
+    legacy_text = decode_guessed_legacy_font(content.decode("latin-1"))
+    return count_valid_accented_syllables(legacy_text) > count_valid_accented_syllables(content.decode("cp1258"))
 
 
 def decode_legacy_rows(rows: dict[int, Row]) -> dict[int, Row]:

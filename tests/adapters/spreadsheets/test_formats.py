@@ -223,3 +223,8 @@ def test_unicode_beside_a_legacy_encoding_stays_as_it_is():
 def test_the_vietnamese_windows_code_page_is_not_taken_for_a_legacy_font():
     text = "Nguyê\u0303n Văn Lư\u0309a,Đa\u0300o"
     assert read_texts(text.encode("cp1258")) == [text.split(",")]
+
+
+@pytest.mark.parametrize("text", ["½,✓,✓,°", "½,😀"])
+def test_utf_8_with_few_letters_and_many_symbols_is_not_taken_for_the_windows_code_page(text):
+    assert read_texts(text.encode()) == [text.split(",")]
