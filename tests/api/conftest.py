@@ -45,5 +45,5 @@ async def own_province(tmp_path):
     ):
         province = Province(client, await sign_in_client(client, "so-noi-vu"), temporal)
         province.database = running.database
-        archive_rulebooks(load_rule_packs(), running.database.rulebooks)  # as a start does, for the final check
+        archive_rulebooks(load_rule_packs(), running.database.rulebooks)  # as a start does, for the award check
         yield province

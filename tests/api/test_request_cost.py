@@ -19,7 +19,7 @@ MOST = {
     "first use of a token": (4, 2),
     "who am I": (1, 2),
     "upload": (5, 2),
-    # Four statements are the final check's. One of each looks up the key, and one reads the case for its warnings.
+    # Four statements are the award check's. One of each looks up the key, and one reads the case for its warnings.
     "proposal": (30, 6),
     "a case, by its unit": (4, 2),
     "a case, by the office": (7, 2),  # four statements record that the officer has read this revision

@@ -13,7 +13,7 @@ from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.adapters.persistence.tables.records import SubjectRow
 from suyton.adapters.persistence.transactions import Transactions
 from suyton.adapters.rules.archived_rulebooks import ArchivedRulebooks
-from suyton.domain.final_check.check import FinalCheck
+from suyton.domain.award_check.check import AwardCheck
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.summary import APPRAISAL_TAGS
 from suyton.domain.procedure import Step
@@ -87,7 +87,7 @@ def spy_on(owner, name):
     [("", 0, False), (f"&nomination_id={DISCIPLINED}", 1, True), ("&check=true", WAITING, True)],
 )
 async def test_a_long_draft_form_checks_only_the_cases_that_were_asked_for(visitor, query, checked_count, is_warned):
-    with spy_on(FinalCheck, "list_findings") as list_findings:
+    with spy_on(AwardCheck, "list_findings") as list_findings:
         words = (await open_as(visitor, OFFICE, DRAFT_FORM + query)).words
     assert list_findings.call_count == checked_count
     assert (DISCIPLINE_WARNING in words) is is_warned
@@ -96,7 +96,7 @@ async def test_a_long_draft_form_checks_only_the_cases_that_were_asked_for(visit
 
 async def test_the_review_of_a_draft_checks_each_recipient_once_and_the_way_back_marks_the_row(visitor):
     form = (await open_as(visitor, OFFICE, DRAFT_FORM)).form("draft")
-    with spy_on(FinalCheck, "list_findings") as list_findings:
+    with spy_on(AwardCheck, "list_findings") as list_findings:
         review = await open_review(visitor, form, {"signer_id": SIGNER, "nomination_id": [DISCIPLINED]})
     assert list_findings.call_count == 1
     assert DISCIPLINE_WARNING in review.words

@@ -6,12 +6,12 @@ from collections.abc import Hashable, Iterable, Iterator, Mapping
 from datetime import datetime
 
 from suyton.domain.audit import UNMET_CONDITIONS_FACT, Entry
+from suyton.domain.award_check.check import AwardCheck, SameDayPrizes
+from suyton.domain.award_check.duplicate_awards import Progress, Repeat, Repeated
+from suyton.domain.award_check.namesakes import list_namesake_repeats
+from suyton.domain.award_check.warnings import list_holds_and_measures
 from suyton.domain.consistency import repair_instructions
 from suyton.domain.decision.state import Decision, Recipient
-from suyton.domain.final_check.check import FinalCheck, SameDayPrizes
-from suyton.domain.final_check.duplicate_awards import Progress, Repeat, Repeated
-from suyton.domain.final_check.namesakes import list_namesake_repeats
-from suyton.domain.final_check.warnings import list_holds_and_measures
 from suyton.domain.invariants import Invariant, Violation
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.record.linked_records import SubjectFile
@@ -51,7 +51,7 @@ def verify_awarded_once(
             yield Violation(Invariant.ONCE_ONLY, case.chain, detail, repair_instructions.REVIEW)
 
 
-def verify_warnings_recorded(check: FinalCheck, award_entry: Entry) -> Iterator[Violation]:
+def verify_warnings_recorded(check: AwardCheck, award_entry: Entry) -> Iterator[Violation]:
     """Check that an award's audit entry records each kind of warning that applied when it was granted."""
     case = check.case
     evidence = check.evidence

@@ -132,7 +132,7 @@ def verify_award_not_dated_too_early(case: Nomination) -> Iterator[Violation]:
         yield Violation(Invariant.DATES_IN_ORDER, case.chain, detail, remedy)
 
 
-# --- the inputs of the final check ---------------------------------------------------------------
+# --- the inputs of the award check ---------------------------------------------------------------
 
 _STAGES_AFTER_COUNCIL = {
     NominationStage.AWAITING_OPINIONS,

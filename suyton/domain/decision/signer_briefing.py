@@ -6,9 +6,9 @@ from dataclasses import dataclass
 from enum import StrEnum
 
 from suyton.domain.audit import Entry
+from suyton.domain.award_check.warnings import SIMILAR_DEED
 from suyton.domain.decision.corrections import prints_same_words_twice
 from suyton.domain.decision.state import Recipient
-from suyton.domain.final_check.warnings import SIMILAR_DEED
 from suyton.domain.invariants import Violation
 from suyton.domain.nomination.opinions_and_objections import ANSWER_TAGS
 from suyton.domain.nomination.outcomes_and_incidents import AgencyAnswer, SpellingCorrection

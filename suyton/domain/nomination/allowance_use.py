@@ -2,7 +2,7 @@
 
 Cases hold places in the order in which they took them, and those beyond the allowance's size are over it. A user's act
 that would take a place of a full, refusing allowance is refused. A vote's result cannot be refused, so an excess is
-also checked when a case passes appraisal, and by the final check of its decision. The answer to a complaint
+also checked when a case passes appraisal, and by the award check of its decision. The answer to a complaint
 is not refused either.
 """
 

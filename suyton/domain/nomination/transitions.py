@@ -137,7 +137,7 @@ ACTS_BLOCKED_BY_HOLD = frozenset(
 
 
 def check_not_on_hold(nomination: Nomination, nomination_act: NominationAct) -> None:
-    """Raise CaseHeld. A lost lead leaves a case in its draft, where the final check stops all but a signed paper."""
+    """Raise CaseHeld. A lost lead leaves a case in its draft, where the award check stops all but a signed paper."""
     is_in_draft = nomination.stage is NominationStage.IN_SIGNING
     blocking_holds = (
         hold for hold in nomination.holds if hold.stands and not (is_in_draft and hold.cause is HoldCause.LEAD_LOST)

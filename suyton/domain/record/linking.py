@@ -2,7 +2,7 @@
 
 Each unit has its own records, so that no unit reads another's. The standing body links a record to
 the one at the previous unit, or to a duplicate, and unlinks it after a mistake. No fact moves.
-Conflicting cases do not prevent a link, since only the link lets the final check see them.
+Conflicting cases do not prevent a link, since only the link lets the award check see them.
 """
 
 from collections import Counter

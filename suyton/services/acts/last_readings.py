@@ -5,11 +5,11 @@ from dataclasses import dataclass
 from datetime import UTC, datetime
 
 from suyton.adapters.persistence.database import Database
+from suyton.domain.award_check.warnings import SIMILAR_DEED
 from suyton.domain.decision.changes_since_reading import hash_decision_content
 from suyton.domain.decision.procedure import MERIT_WORDED, STAGES_BEFORE_ISSUE, DecisionStage
 from suyton.domain.decision.state import Decision
 from suyton.domain.errors import CaseChanged, ChangedSinceReading
-from suyton.domain.final_check.warnings import SIMILAR_DEED
 from suyton.domain.hashing import hash_text
 from suyton.domain.last_reading import (
     Reading,
@@ -146,10 +146,10 @@ class LastReadings:
         """
         last_reading = self.database.readings.find_last(actor.account_id, _build_findings_key(case.chain))
         if last_reading:
-            findings = self.database.final_checks.list_warnings(case, at)
+            findings = self.database.award_checks.list_warnings(case, at)
             check_findings_were_shown(_hash_findings(findings), last_reading.warnings)
         elif confirms_facts and case.achievement_id:
-            findings = self.database.final_checks.list_warnings(case, at)
+            findings = self.database.award_checks.list_warnings(case, at)
             repeats = [finding for finding in findings if finding.code == SIMILAR_DEED]
             check_findings_were_shown(_hash_findings(repeats), frozenset())
 

@@ -151,7 +151,7 @@ class NominationBuilder:
         if draft.subject_id:
             draft = replace(draft, merged_unit_id=records.find_merged_unit_id(draft.subject_id, draft.record_unit_id))
         records.check_name(draft)
-        self._database.final_checks.check_proposal(draft)
+        self._database.award_checks.check_proposal(draft)
         return draft
 
     def _check_nominee(

@@ -173,7 +173,7 @@ class ListCaseBuilder:
         check_effective_date(draft, nominations)
 
         workflow_input = self._check_draft_and_assign_signer(sent_act, draft, NamedCases(tuple(nominations)))
-        self._database.final_checks.check_next_step(draft)
+        self._database.award_checks.check_next_step(draft)
         return workflow_input
 
     def _with_cited_recipients(self, draft: Decision, nominations: Sequence[Nomination]) -> Decision:

@@ -92,7 +92,7 @@ class Acts:
             readings=self.readings,
             get_base_wages=partial(list_base_wages, rulebooks),
             get_signing_methods=database.unsigned_drafts.get_signing_options,
-            run_final_check=database.final_checks.check_next_step,
+            run_award_check=database.award_checks.check_next_step,
             find_signer_name=database.cases.find_signer_name,
         )
         self.enricher = RequestEnricher(

@@ -71,7 +71,7 @@ class SigningActs:
         readings: LastReadings,
         get_base_wages: Callable[[Decision], tuple[BaseWage, ...]],
         get_signing_methods: Callable[[Decision, datetime], AllowedSigningMethods],
-        run_final_check: Callable[[Decision], None],
+        run_award_check: Callable[[Decision], None],
         find_signer_name: Callable[[Decision], str] = attrgetter("signer_name"),
     ) -> None:
         self._sender = sender
@@ -80,7 +80,7 @@ class SigningActs:
         self._readings = readings
         self._get_base_wages = get_base_wages
         self._get_signing_methods = get_signing_methods
-        self._run_final_check = run_final_check
+        self._run_award_check = run_award_check
         self._find_signer_name = find_signer_name
         self._wrong_secret_limit = RateLimit(
             MAX_WRONG_SECRETS, LOCKOUT_SECONDS, make_error=lambda seconds: errors.SigningKeyLockedOut(seconds=seconds)
@@ -91,7 +91,7 @@ class SigningActs:
     ) -> tuple[Decision, Receipt | None]:
         """Return the act's decision, with the act's receipt if it is already recorded.
 
-        If it is not recorded, raise a DomainError if the province's signing mode or the final check forbids the
+        If it is not recorded, raise a DomainError if the province's signing mode or the award check forbids the
         act, or if the decision has changed since ``expected_revision`` or since the actor read it.
         """
         self._sender.check_no_acts_lost(sent_act)
@@ -116,7 +116,7 @@ class SigningActs:
                 if is_signed_file and decision.signer_name != self._find_signer_name(decision):
                     raise errors.DocumentNotPrepared(title=decision.title)
             if isinstance(request, Prepare | Sign | Number | Issue) and decision.stage in STAGES_BEFORE_ISSUE:
-                self._run_final_check(decision)  # now, so that no signature or number is wasted
+                self._run_award_check(decision)  # now, so that no signature or number is wasted
             self._check_unchanged(sent_act, decision, expected_revision)
             if isinstance(request, ClearDraft | Sign | Number | Issue):
                 self._readings.check_decision(request.actor, decision, expected_revision or request.expected_revision)

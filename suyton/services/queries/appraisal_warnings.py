@@ -148,7 +148,7 @@ class AppraisalWarnings:
         return f"{self._say('page.copies.title')} {copy.case.title}, {copy.case.year}: {likeness} ({copy.case.id})"
 
     def _warn_about_nominee(self, case: Nomination, findings: Iterable[Finding]) -> Iterator[WarningShown]:
-        """Warn of the final check's findings, a move to another unit, namesakes' records and an earlier attempt."""
+        """Warn of the award check's findings, a move to another unit, namesakes' records and an earlier attempt."""
         for finding in findings:
             yield WarningShown(finding.code, self._say(f"finding.{finding.code}", **dict(finding.facts)))
 

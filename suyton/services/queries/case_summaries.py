@@ -41,8 +41,8 @@ from suyton.papers.citations import format_appraised_citation
 from suyton.ports import Rulebooks
 from suyton.services.annulled_votes import mark_annulled_results
 from suyton.services.papers.dependencies import Reader
+from suyton.services.queries.award_check_findings import load_findings
 from suyton.services.queries.draft_citations import map_worded_citations
-from suyton.services.queries.final_check_findings import load_findings
 from suyton.services.queries.status_explanation import find_ids_with_draft_in_review, find_rulebook
 from suyton.services.visibility import may_read_decision, may_read_round, may_read_unit_data
 

@@ -40,8 +40,8 @@ from suyton.domain.units.organisation import UnitHistories
 from suyton.domain.working_days import to_local_date
 from suyton.ports import Rulebooks
 from suyton.services.papers.dependencies import PaperSources, Reader
+from suyton.services.queries.award_check_findings import load_findings
 from suyton.services.queries.case_summaries import load_case_summaries
-from suyton.services.queries.final_check_findings import load_findings
 
 NAMES_LEFT = "names_left"
 
@@ -71,7 +71,7 @@ def load_briefings(
             printed_lines_by_case_id[recipient.nomination_id] = str(recipient.line)
             if recipient.corrected_name not in {"", recipient.name}:
                 corrected_names_by_case_id[recipient.nomination_id] = recipient.corrected_name
-    renaming_findings_by_case_id = database.final_checks.map_renaming_doubts(corrected_names_by_case_id)
+    renaming_findings_by_case_id = database.award_checks.map_renaming_doubts(corrected_names_by_case_id)
     labels_by_case_id = queries.label_nominees(printed_lines_by_case_id)
 
     sent_back_facts_by_decision_id = {

@@ -41,8 +41,8 @@ def test_a_step_of_a_nomination_locks_reads_and_writes_state_entry_and_head(data
     database.rulebooks.save_rulebooks([replace(load_rule_packs().select_rulebook_for_year(2023), **SAMPLE_PACK)], NOW)
     samples.store_nomination(database, NominationStage.IN_BLOC, "first")  # a process reads a pack's allowances once
     proposed = samples.build_proposal_step()
-    final_check = 2 if database.engine.dialect.name == "postgresql" else 1  # SQLite needs no lock of its own
-    assert count(database, record, proposed) == 8 + final_check
+    award_check = 2 if database.engine.dialect.name == "postgresql" else 1  # SQLite needs no lock of its own
+    assert count(database, record, proposed) == 8 + award_check
     placing = samples.build_keyed_act("placed", SYSTEM_ACTOR)
     placed = apply_nomination_act(proposed.state, NominationAct.PLACE_ON_SLATE, placing)
     assert count(database, record, placed) == 5

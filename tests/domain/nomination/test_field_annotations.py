@@ -68,7 +68,7 @@ def test_the_bloc_reads_nothing_written_above_it_and_nothing_outlives_the_dossie
     assert all(DISCLOSURES[name].read_by is ReadBy.UNIT for name in ("holds", "complaint", "recovery"))
 
 
-def test_the_history_hides_an_allowances_reason_from_rivals_and_the_final_check_from_the_unit():
+def test_the_history_hides_an_allowances_reason_from_rivals_and_the_award_check_from_the_unit():
     facts = {"allowance_reason": "Đơn vị lớn", UNMET_CONDITIONS_FACT: "[{}]"}
     entry = Entry(
         chain="nomination:n",

@@ -72,7 +72,7 @@ def test_a_hold_blocks_what_would_award_or_propose_further(route, at, cause):
         return
     held = replace(case, holds=(Hold("h1", cause, NOW, "a matter"),))
     if cause is HoldCause.LEAD_LOST and case.stage is S.IN_SIGNING:
-        # The decision's final check stops such a case. A paper that is already signed must still be recorded.
+        # The decision's award check stops such a case. A paper that is already signed must still be recorded.
         assert apply_next_act(held).stage in {S.AWARDED, S.FORWARDED}
         return
     for _ in range(10):

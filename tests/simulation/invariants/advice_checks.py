@@ -6,7 +6,7 @@ from typing import Any
 from suyton.domain.invariants import Invariant
 from tests.simulation.checks import Finding, Findings, Turn
 
-FINAL_CHECK_CODES = {
+AWARD_CHECK_CODES = {
     *("award_repeated", "award_already_held", "award_held_once", "achievement_rewarded", "initiative_used"),
     *("prize_already_paid", "other_title_not_issued", "movement_not_entered"),
     *("allowance_used_up", "allowance_reason_needed"),
@@ -29,7 +29,7 @@ def check_advice_works(turn: Turn, refusals: Mapping[int, str]) -> Findings:
     code = turn.answer.get("code", "")
     if not step.follows or any(refusals.get(number) != name for number, name in step.follows):
         return
-    if code in FINAL_CHECK_CODES:
+    if code in AWARD_CHECK_CODES:
         is_dead_end = name_refusal(turn.answer) in dict(step.follows).values()
     else:
         is_dead_end = step.move != "nomination.propose" or code.startswith(_ABOUT_ACHIEVEMENT)

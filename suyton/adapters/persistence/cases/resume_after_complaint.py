@@ -1,6 +1,6 @@
 """Checks whether a case can resume without a new appraisal, so that answering a complaint never fails."""
 
-from suyton.adapters.persistence.decisions.final_checks import check_nomination_step
+from suyton.adapters.persistence.decisions.award_checks import check_nomination_step
 from suyton.adapters.persistence.records.nominee_updates import sync_subject_with_nomination
 from suyton.adapters.persistence.transactions import Queries
 from suyton.domain.errors import DomainError

@@ -9,9 +9,9 @@ from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.audit.log import lock_audit_chain
+from suyton.adapters.persistence.decisions.award_checks import check_recipients
 from suyton.adapters.persistence.decisions.corrections_and_cancellations import list_changes_to_grants
 from suyton.adapters.persistence.decisions.drafters import check_signer_is_not_drafter, find_drafter
-from suyton.adapters.persistence.decisions.final_checks import check_recipients
 from suyton.adapters.persistence.decisions.lost_decision_numbers import is_number_taken
 from suyton.adapters.persistence.mapping import from_row, list_columns
 from suyton.adapters.persistence.records.same_day_prizes import map_prize_deductions
@@ -25,6 +25,7 @@ from suyton.adapters.persistence.tables.cases import (
 from suyton.adapters.persistence.tables.organisation import AccountRow, AppointmentRow, AssignmentRow
 from suyton.adapters.persistence.transactions import Queries
 from suyton.domain.audit import DRAFTED_LATER_FACT, Entry
+from suyton.domain.award_check.duplicate_awards import Progress
 from suyton.domain.decision import hand_signed_dates, printed_drafts
 from suyton.domain.decision.hand_signed_annulment import check_entry_annullable
 from suyton.domain.decision.hand_signed_dates import DraftHistory
@@ -33,7 +34,6 @@ from suyton.domain.decision.printed_drafts import Print
 from suyton.domain.decision.procedure import ANNULMENT_REQUESTED, ENTRY_ANNULLED, ENTRY_CORRECTED, ISSUED_ON_PAPER
 from suyton.domain.decision.state import Decision
 from suyton.domain.errors import DrafterCannotIssue, NumberTaken, ScanIsDraft, ScanTaken
-from suyton.domain.final_check.duplicate_awards import Progress
 from suyton.domain.nomination.history.earliest_allowed_dates import SIGNING_ORDER_TAGS
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.procedure import Step

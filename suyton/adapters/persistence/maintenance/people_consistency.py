@@ -6,11 +6,11 @@ from itertools import starmap
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from suyton.adapters.persistence.decisions.final_checks import (
+from suyton.adapters.persistence.decisions.award_checks import (
     CORRECTION_TAGS,
     add_namesakes,
     add_other_cases,
-    read_final_checks,
+    read_award_checks,
 )
 from suyton.adapters.persistence.mapping import bundle_columns
 from suyton.adapters.persistence.records.linked_record_loading import read_subject_files
@@ -21,12 +21,12 @@ from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow
 from suyton.adapters.persistence.tables.records import SubjectRow
 from suyton.domain.audit import UNMET_CONDITIONS_FACT, Entry
+from suyton.domain.award_check.check import AwardCheck
+from suyton.domain.award_check.duplicate_awards import list_repeated_honours
 from suyton.domain.consistency import duplicate_awards_and_prizes
 from suyton.domain.decision.issuing import get_decision_date
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.state import Decision
-from suyton.domain.final_check.check import FinalCheck
-from suyton.domain.final_check.duplicate_awards import list_repeated_honours
 from suyton.domain.invariants import Violation
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.state import Nomination
@@ -35,12 +35,12 @@ SELECT_LINKED_RECORDS = select(SubjectRow.id).where(SubjectRow.earlier_id != "")
 
 
 def find_award_violations(session: Session, cases: Iterable[Nomination]) -> Iterator[Violation]:
-    checks = read_final_checks(session, [case for case in cases if case.stage is NominationStage.AWARDED])
+    checks = read_award_checks(session, [case for case in cases if case.stage is NominationStage.AWARDED])
     yield from _find_repeated_awards(session, checks)
     yield from _find_unrecorded_doubts(session, [check for check in checks if check.case.destroyed_at is None])
 
 
-def _find_repeated_awards(session: Session, checks: Iterable[FinalCheck]) -> Iterator[Violation]:
+def _find_repeated_awards(session: Session, checks: Iterable[AwardCheck]) -> Iterator[Violation]:
     cases_with_repeats = []
     other_case_ids: set[str] = set()
     for check in checks:
@@ -54,8 +54,8 @@ def _find_repeated_awards(session: Session, checks: Iterable[FinalCheck]) -> Ite
         yield from duplicate_awards_and_prizes.verify_awarded_once(case, repeats, award_times_by_case_id)
 
 
-def _find_unrecorded_doubts(session: Session, checks: list[FinalCheck]) -> Iterator[Violation]:
-    """Find the awards whose audit entry lacks a doubt that the final check raises."""
+def _find_unrecorded_doubts(session: Session, checks: list[AwardCheck]) -> Iterator[Violation]:
+    """Find the awards whose audit entry lacks a doubt that the award check raises."""
     query = select(bundle_columns(Entry, EntryRow)).where(
         EntryRow.chain.in_([check.case.chain for check in checks]),
         EntryRow.stage_to == NominationStage.AWARDED,

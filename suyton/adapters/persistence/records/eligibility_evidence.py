@@ -23,8 +23,8 @@ from suyton.adapters.persistence.records.stored_facts import read_facts_by_recor
 from suyton.adapters.persistence.tables.audit_log import EntryRow, match_chains_and_tags
 from suyton.adapters.persistence.tables.cases import NominationRow, RoundRow
 from suyton.adapters.persistence.tables.records import FactRow
-from suyton.domain.final_check.duplicate_awards import Repeated
-from suyton.domain.final_check.namesakes import list_namesake_repeats
+from suyton.domain.award_check.duplicate_awards import Repeated
+from suyton.domain.award_check.namesakes import list_namesake_repeats
 from suyton.domain.nomination.achievement_reservations import build_achievement_key
 from suyton.domain.nomination.appraisal import Evidence, EvidenceQuestion
 from suyton.domain.nomination.procedure import NominationStage

@@ -16,7 +16,7 @@ from suyton.adapters.persistence.records.record_links import map_person_ids, rea
 from suyton.adapters.persistence.tables.cases import NominationRow
 from suyton.adapters.persistence.tables.organisation import UnitRow
 from suyton.adapters.persistence.tables.records import SubjectRow
-from suyton.domain.final_check.namesakes import NamesakeEvidence, should_check_namesake, should_check_namesake_awards
+from suyton.domain.award_check.namesakes import NamesakeEvidence, should_check_namesake, should_check_namesake_awards
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.record.fact_acts import Subject

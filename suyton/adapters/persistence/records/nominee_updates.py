@@ -6,7 +6,7 @@ from sqlalchemy import delete
 from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.audit.log import AuditFilterKeys, append_audit_entry, lock_audit_chain
-from suyton.adapters.persistence.decisions.final_checks import (
+from suyton.adapters.persistence.decisions.award_checks import (
     is_decided_elsewhere,
 )
 from suyton.adapters.persistence.inserts import insert_if_absent

@@ -5,11 +5,11 @@ from collections.abc import Iterator
 from sqlalchemy import ColumnElement, or_
 from sqlalchemy.orm import Session
 
-from suyton.adapters.persistence.decisions.final_checks import read_final_checks
+from suyton.adapters.persistence.decisions.award_checks import read_award_checks
 from suyton.adapters.persistence.records.namesakes import read_cases_of_people
 from suyton.adapters.persistence.records.record_links import read_linked_records
 from suyton.adapters.persistence.tables.cases import NominationRow
-from suyton.domain.final_check.duplicate_awards import list_competing_cases
+from suyton.domain.award_check.duplicate_awards import list_competing_cases
 from suyton.domain.nomination.procedure import GRANTED_STAGES, NominationStage
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.procedure import Step
@@ -31,7 +31,7 @@ def list_case_conflicts(session: Session, person: LinkedRecords) -> list[tuple[N
     """List each live case of a person that would reward them twice, or has done so, with the reason."""
     cases = list_live_cases(session, person)
     conflicts = []
-    for check in read_final_checks(session, cases):
+    for check in read_award_checks(session, cases):
         repeats = (*check.list_repeats(), *list_competing_cases(check.case, cases))
         # Of several repeats of one kind, the first is the furthest on.
         first_repeats_by_kind = {repeat.kind: repeat for repeat in reversed(repeats)}

@@ -18,7 +18,7 @@ def check_record_may_be_respelled(session: Session, case: Nomination, name_on_re
 
 
 def _check_no_colleague_has_name(session: Session, case: Nomination) -> None:
-    """Refuse a colleague's name until both records are joined, which lets the final check see all their awards."""
+    """Refuse a colleague's name until both records are joined, which lets the award check see all their awards."""
     name_key = build_name_key(case.subject_name)
     if name_key == build_name_key(case.first_spelling):
         return  # the proposal has told these namesakes apart

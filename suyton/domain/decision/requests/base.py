@@ -10,7 +10,7 @@ from suyton.domain.documents import DocumentReference
 from suyton.domain.procedure import Act, Change, Scopes
 from suyton.domain.request import Request
 
-FINAL_CHECK_REFUSALS = (
+AWARD_CHECK_REFUSALS = (
     errors.AwardAlreadyHeld,
     errors.AwardRepeated,
     errors.PrizeAlreadyPaid,

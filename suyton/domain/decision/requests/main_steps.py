@@ -10,7 +10,7 @@ from suyton.domain.decision.drafting import check_correction_or_cancellation, ch
 from suyton.domain.decision.issuing import with_base_wage, with_recipients, with_signing_capacity
 from suyton.domain.decision.procedure import DecisionAct
 from suyton.domain.decision.requests.base import (
-    FINAL_CHECK_REFUSALS,
+    AWARD_CHECK_REFUSALS,
     SIGNED_FILE_REFUSALS,
     DrawnPaper,
     OnDecision,
@@ -95,7 +95,7 @@ class Prepare(OnDecision):
         errors.DocumentNotPrepared,
         errors.TemplateFailed,
         errors.SignsOnPaper,
-        *FINAL_CHECK_REFUSALS,
+        *AWARD_CHECK_REFUSALS,
     ]
 
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
@@ -203,7 +203,7 @@ class Number(OnDecision):
         errors.GrantChanged,
         errors.EarlierSignatureInvalid,
         errors.OtherTitleNotIssued,
-        *FINAL_CHECK_REFUSALS,
+        *AWARD_CHECK_REFUSALS,
     ]
 
     def check_before_accepting(self, case: Decision, at: datetime) -> None:
@@ -257,7 +257,7 @@ class Issue(OnDecision):
     """The sealed file."""
     publish: bool = False
     """Whether to put it on the public list. A submission to a higher level is never listed."""
-    refusals = [errors.DocumentNotPrepared, errors.AlreadyCancelled, errors.GrantChanged, *FINAL_CHECK_REFUSALS]
+    refusals = [errors.DocumentNotPrepared, errors.AlreadyCancelled, errors.GrantChanged, *AWARD_CHECK_REFUSALS]
 
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         if case.numbered_paper is None or self.document is None:

@@ -1,4 +1,4 @@
-"""Read what the final check found about a nomination."""
+"""Read what the award check found about a nomination."""
 
 from suyton.domain.audit import UNMET_CONDITIONS_FACT
 
@@ -13,8 +13,8 @@ def read_unmet_conditions(people_office, case):
     )
 
 
-def list_final_check_codes(people_office, case):
-    """List the codes of what the final check finds about this case."""
+def list_award_check_codes(people_office, case):
+    """List the codes of what the award check finds about this case."""
     return [
-        finding.code for finding in people_office.database.final_checks.map_findings([case], people_office.now)[case.id]
+        finding.code for finding in people_office.database.award_checks.map_findings([case], people_office.now)[case.id]
     ]

@@ -22,7 +22,7 @@ from suyton.domain.record.record import Discipline, Honour, RecordedHold
 from suyton.domain.rules.award_rules import CommendationKind
 from suyton.domain.rules.policies import Unproven
 from suyton.domain.working_days import to_local_date
-from tests.adapters.persistence.decisions.findings import FIGHTER, PRAISE, list_final_check_codes, read_unmet_conditions
+from tests.adapters.persistence.decisions.findings import FIGHTER, PRAISE, list_award_check_codes, read_unmet_conditions
 from tests.adapters.persistence.wrong_data import AwardNamesByCaseId
 from tests.factories.blanks import MERIT
 from tests.factories.people_office import NAME, YEAR, PeopleOffice
@@ -43,9 +43,9 @@ def as_released(monkeypatch):
     @contextmanager
     def without_doubts():
         with monkeypatch.context() as patch:
-            patch.setattr("suyton.domain.final_check.check.FinalCheck.list_warnings", lambda *_: ())
+            patch.setattr("suyton.domain.award_check.check.AwardCheck.list_warnings", lambda *_: ())
             patch.setattr(
-                "suyton.adapters.persistence.decisions.final_checks._map_renaming_doubts", lambda *_: defaultdict(list)
+                "suyton.adapters.persistence.decisions.award_checks._map_renaming_doubts", lambda *_: defaultdict(list)
             )
             yield
 
@@ -72,10 +72,10 @@ def test_two_units_that_propose_one_name_for_one_deed_are_seen_at_every_step(peo
     assert needs_remark_on_namesake(people_office, first)
     assert needs_remark_on_namesake(people_office, second)
     cases = people_office.appraise(first), people_office.appraise(second)
-    assert [list_final_check_codes(people_office, case) for case in cases] == [["namesake.achievement_pending"]] * 2
+    assert [list_award_check_codes(people_office, case) for case in cases] == [["namesake.achievement_pending"]] * 2
     draft = people_office.draft_decision_for(*cases)
     in_draft = [people_office.database.case_queries.get_nomination(case.id) for case in cases]
-    assert [list_final_check_codes(people_office, case) for case in in_draft] == [["namesake.achievement_pending"]] * 2
+    assert [list_award_check_codes(people_office, case) for case in in_draft] == [["namesake.achievement_pending"]] * 2
     awarded = people_office.signal_award(people_office.issue_on_paper(draft, number=1))
     assert "namesake.achievement_pending" in read_unmet_conditions(people_office, awarded[0])
     assert "namesake.achievement_granted" in read_unmet_conditions(people_office, awarded[1])
@@ -106,7 +106,7 @@ def test_namesakes_who_are_clearly_two_people_raise_no_doubt(people_office, firs
     people_office.propose_and_appraise("a", **{"deed": "flood"} | first)
     case = people_office.propose("b", "flood", unit_id=OTHER_UNIT, **second)
     assert not needs_remark_on_namesake(people_office, case)
-    assert [code for code in list_final_check_codes(people_office, case) if code.startswith("namesake")] == []
+    assert [code for code in list_award_check_codes(people_office, case) if code.startswith("namesake")] == []
 
 
 def test_a_withdrawn_case_of_a_namesake_raises_no_doubt(people_office):
@@ -129,7 +129,7 @@ def test_a_once_only_award_that_was_imported_without_diacritics_is_seen(people_o
 def test_a_namesakes_deed_in_other_words_is_shown_without_asking_why(people_office, dates):
     people_office.propose("a", "cuu-nguoi", **build_achievement_dates(month=8, day=1))
     case = people_office.propose("b", "vot-chau-be", unit_id=OTHER_UNIT, **dates)
-    assert (needs_remark_on_namesake(people_office, case), list_final_check_codes(people_office, case)) == (
+    assert (needs_remark_on_namesake(people_office, case), list_award_check_codes(people_office, case)) == (
         False,
         ["namesake.similar"],
     )
@@ -140,14 +140,14 @@ def test_a_namesake_with_the_same_birth_date_is_shown_even_if_the_deeds_are_mont
     case = people_office.propose(
         "b", "vot-chau-be", unit_id=OTHER_UNIT, birth="1980-05-01", **build_achievement_dates(month=9, day=20)
     )
-    assert list_final_check_codes(people_office, case) == ["namesake.similar"]
+    assert list_award_check_codes(people_office, case) == ["namesake.similar"]
 
 
 def test_a_rewarded_deed_that_a_years_summary_tells_again_is_shown(people_office):
     people_office.grant_award(people_office.propose_and_appraise("a", "hien-dat-xay-tram-y-te"), number=1)
     case = people_office.propose("a", kind=CommendationKind.MERIT, achievement_id="")
-    assert "repeat.similar" not in list_final_check_codes(people_office, case)
-    assert "repeat.similar" in list_final_check_codes(
+    assert "repeat.similar" not in list_award_check_codes(people_office, case)
+    assert "repeat.similar" in list_award_check_codes(
         people_office,
         replace(case, summary="Đã hiến đất xây trạm y tế."),  # gave land for a clinic
     )
@@ -155,13 +155,13 @@ def test_a_rewarded_deed_that_a_years_summary_tells_again_is_shown(people_office
 
 def test_a_namesakes_imported_award_of_the_year_is_shown_beside_a_deed(people_office):
     people_office.import_facts(Honour(MERIT, YEAR), unit_id=OTHER_UNIT)
-    assert list_final_check_codes(people_office, people_office.propose("a")) == ["namesake.unnamed"]
+    assert list_award_check_codes(people_office, people_office.propose("a")) == ["namesake.unnamed"]
 
 
 def test_an_imported_award_with_part_of_a_once_only_awards_name_is_shown(people_office):
     case = people_office.propose("a", is_once_only=True)
     people_office.import_facts(Honour(people_office.rulebook.award(MERIT).name_vi.removesuffix(" tỉnh"), 2019))
-    assert list_final_check_codes(people_office, case) == ["repeat.similar_award"]
+    assert list_award_check_codes(people_office, case) == ["repeat.similar_award"]
 
 
 def test_a_refusal_for_a_violation_is_shown_on_the_persons_next_case(people_office):
@@ -169,13 +169,13 @@ def test_a_refusal_for_a_violation_is_shown_on_the_persons_next_case(people_offi
     people_office.record_request(
         refused, Refuse(people_office.actor("so-noi-vu"), "Có vi phạm", RefusalGround.VIOLATION)
     )
-    assert list_final_check_codes(people_office, people_office.propose("a", "fire")) == ["repeat.refused"]
+    assert list_award_check_codes(people_office, people_office.propose("a", "fire")) == ["repeat.refused"]
 
 
 def test_one_years_title_for_two_records_with_one_birthday_is_shown(people_office):
     title = {"award_id": FIGHTER, "kind": CommendationKind.MERIT, "achievement_id": "", "birth": "1980-05-01"}
     people_office.propose("a", **title)
-    assert "namesake.year_pending" in list_final_check_codes(
+    assert "namesake.year_pending" in list_award_check_codes(
         people_office, people_office.propose("b", subject_name=PLAIN_NAME, **title)
     )
 
@@ -186,15 +186,15 @@ def test_a_hold_on_one_case_is_shown_on_the_persons_others(people_office):
     people_office.join("a", "b")
     officer = people_office.actor("so-noi-vu")
     held = people_office.record_request(held, OpenHold(officer, HoldCause.INVESTIGATION, "Đang điều tra"))
-    assert list_final_check_codes(people_office, case) == ["hold.other_case"]
+    assert list_award_check_codes(people_office, case) == ["hold.other_case"]
     held = people_office.record_request(
         held, CloseHold(officer, held.holds[0].id, HoldConclusion.NO_FAULT, "Không vi phạm")
     )
-    assert list_final_check_codes(people_office, case) == []
+    assert list_award_check_codes(people_office, case) == []
     held = people_office.record_request(held, OpenHold(officer, HoldCause.DISCIPLINE, "Đang xem xét"))
     held = people_office.record_request(held, CloseHold(officer, held.holds[1].id, HoldConclusion.FAULT, "Có vi phạm"))
     people_office.record_request(held, Withdraw(people_office.actor(held.unit_id), "Rút"))
-    assert list_final_check_codes(people_office, replace(case, year=people_office.now.year + 2)) == []
+    assert list_award_check_codes(people_office, replace(case, year=people_office.now.year + 2)) == []
     assert "hold.fault" in read_unmet_conditions(people_office, people_office.grant_award(case, number=1))
 
 
@@ -202,16 +202,16 @@ def test_a_hold_whose_case_was_withdrawn_is_not_called_open(people_office):
     held = people_office.propose("a", "flood", kind=CommendationKind.MOVEMENT)
     held = people_office.record_request(held, OpenHold(people_office.actor("so-noi-vu"), HoldCause.PRESS, "Báo nêu"))
     people_office.record_request(held, Withdraw(people_office.actor(held.unit_id), "Rút"))
-    assert list_final_check_codes(people_office, people_office.propose("a", "fire")) == ["hold.ended"]
+    assert list_award_check_codes(people_office, people_office.propose("a", "fire")) == ["hold.ended"]
 
 
 def test_discipline_that_began_after_the_awards_year_is_shown_while_it_lasts(people_office):
     today = to_local_date(people_office.now)
     case = people_office.propose_and_appraise("a")
     people_office.declare_and_confirm("a", Discipline("dismissal", today - timedelta(days=6), today))
-    assert list_final_check_codes(people_office, case) == ["discipline_period.lasting"]
+    assert list_award_check_codes(people_office, case) == ["discipline_period.lasting"]
     assert (
-        people_office.database.final_checks.map_findings([case], people_office.now + timedelta(days=2))[case.id] == ()
+        people_office.database.award_checks.map_findings([case], people_office.now + timedelta(days=2))[case.id] == ()
     )
 
 
@@ -226,11 +226,11 @@ def test_discipline_that_began_after_the_awards_year_is_shown_while_it_lasts(peo
 def test_an_unconfirmed_measure_is_shown_until_it_is_struck(people_office, fact, code):
     case = people_office.propose("a")
     fact_id = people_office.declare("a", fact)
-    assert [doubt.code for doubt in people_office.database.final_checks.list_warnings(case, people_office.now)] == [
+    assert [doubt.code for doubt in people_office.database.award_checks.list_warnings(case, people_office.now)] == [
         code
     ]
     people_office.database.subject_records.strike("a", fact_id, "Khai nhầm", *people_office.stamp)
-    assert list_final_check_codes(people_office, case) == []
+    assert list_award_check_codes(people_office, case) == []
 
 
 def test_a_draft_title_warns_of_the_persons_other_printed_title_until_that_is_entered(people_office):
@@ -245,7 +245,7 @@ def test_a_draft_title_warns_of_the_persons_other_printed_title_until_that_is_en
 
     def is_warned(decision):
         case = people_office.database.case_queries.get_nomination(decision.recipients[0].nomination_id)
-        findings = people_office.database.final_checks.map_findings([case], people_office.now, [decision])[case.id]
+        findings = people_office.database.award_checks.map_findings([case], people_office.now, [decision])[case.id]
         return "repeat.prize_printed" in [finding.code for finding in findings]
 
     people_office.database.paper_entries.record_print(certificate, people_office.now, shows_version=True)
@@ -263,7 +263,7 @@ def test_another_deed_of_the_year_stays_in_sight_when_the_records_are_joined(peo
     if is_issued:
         people_office.grant_award(first, number=1)
     people_office.join("a", "b")
-    assert list_final_check_codes(people_office, case) == ["repeat.similar"]
+    assert list_award_check_codes(people_office, case) == ["repeat.similar"]
 
 
 def test_a_cancelled_award_for_the_deed_is_shown_on_the_persons_and_a_namesakes_case(people_office):
@@ -271,10 +271,10 @@ def test_a_cancelled_award_for_the_deed_is_shown_on_the_persons_and_a_namesakes_
     people_office.cancel(awarded, number=2)
     AwardNamesByCaseId(people_office.database).rewrite(awarded.chain, outcome="cancelled_false_declaration")
     assert (
-        list_final_check_codes(people_office, people_office.propose("a", "flood", award_id=PRAISE))[0]
+        list_award_check_codes(people_office, people_office.propose("a", "flood", award_id=PRAISE))[0]
         == "repeat.cancelled"
     )
-    assert "namesake.cancelled" in list_final_check_codes(
+    assert "namesake.cancelled" in list_award_check_codes(
         people_office, people_office.propose("b", "flood", unit_id=OTHER_UNIT)
     )
 
@@ -283,7 +283,7 @@ def test_a_cancelled_award_for_the_deed_is_shown_on_the_persons_and_a_namesakes_
 def test_an_imported_award_is_shown_unless_it_predates_the_deed(people_office, decided_on, codes):
     case = people_office.propose_and_appraise("a", achieved_from=date(YEAR, 6, 10), achieved_to=date(YEAR, 6, 10))
     people_office.import_facts(Honour(MERIT, YEAR, decided_on=decided_on))
-    assert list_final_check_codes(people_office, case) == codes
+    assert list_award_check_codes(people_office, case) == codes
 
 
 def test_a_correction_that_reveals_a_namesakes_award_for_the_deed_says_so(people_office):
@@ -291,7 +291,7 @@ def test_a_correction_that_reveals_a_namesakes_award_for_the_deed_says_so(people
     case = people_office.grant_award(
         people_office.propose_and_appraise("a", "flood", subject_name="Lê Thị Hạn"), number=2
     )
-    doubts = people_office.database.final_checks.map_renaming_doubts({case.id: NAME})[case.id]
+    doubts = people_office.database.award_checks.map_renaming_doubts({case.id: NAME})[case.id]
     assert [doubt.code for doubt in doubts] == ["namesake.achievement_granted"]
 
 
@@ -329,7 +329,7 @@ def test_a_correction_to_a_colleagues_name_is_noted_or_reported(sqlite_database,
     case = awards.propose(subject_name="Trần Văn Nam")
     awards.propose("n2", subject_id="colleague", subject_name=colleague)
     grant = awards.grant()
-    doubts = sqlite_database.final_checks.map_renaming_doubts
+    doubts = sqlite_database.award_checks.map_renaming_doubts
     assert (doubts({case.id: "Trần Văn Nậm"})[case.id], len(doubts({case.id: colleague})[case.id])) == ([], 1)
     with as_released() if is_released else nullcontext():
         awards.correct(grant, colleague)

@@ -4,14 +4,14 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 
-from suyton.domain.final_check.duplicate_awards import (
+from suyton.domain.award_check.duplicate_awards import (
     Progress,
     Repeat,
     Repeated,
     list_competing_cases,
     list_repeated_honours,
 )
-from suyton.domain.final_check.warnings import (
+from suyton.domain.award_check.warnings import (
     build_warning_finding,
     list_holds_and_measures,
     list_similar_cancelled_cases,

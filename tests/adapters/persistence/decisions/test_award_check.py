@@ -1,4 +1,4 @@
-"""The final check runs in the transaction of every step towards an award, on all records of the nominee.
+"""The award check runs in the transaction of every step towards an award, on all records of the nominee.
 
 The fixture `people_office` records acts straight in the database. Unless a test says otherwise, each record is of a
 person named Lê Thị Hạnh in the unit ``so-y-te``, so two records may be one person or namesakes.
@@ -40,7 +40,7 @@ from tests.adapters.persistence.decisions.findings import (
     FIGHTER,
     OTHER_NAME,
     PRAISE,
-    list_final_check_codes,
+    list_award_check_codes,
     read_unmet_conditions,
 )
 from tests.adapters.persistence.racing import run_concurrently
@@ -157,10 +157,10 @@ def test_a_deed_with_a_longer_name_than_a_rewarded_one_is_shown_and_settled_by_i
     movement = {"kind": CommendationKind.MOVEMENT, "route": (Station.APPRAISAL, Station.DECISION)}
     people_office.grant_award(people_office.propose_and_appraise("a", "cuu-nguoi", **movement), number=1)
     assert (
-        list_final_check_codes(people_office, people_office.propose_and_appraise("a", "cuu-tai-san", **movement)) == []
+        list_award_check_codes(people_office, people_office.propose_and_appraise("a", "cuu-tai-san", **movement)) == []
     )
     reworded = people_office.propose_and_appraise("a", "dung-cam-cuu-nguoi", **movement)
-    assert list_final_check_codes(people_office, reworded) == ["repeat.similar"]
+    assert list_award_check_codes(people_office, reworded) == ["repeat.similar"]
     assert read_unmet_conditions(people_office, people_office.grant_award(reworded, number=2)) == ""
 
 
@@ -178,7 +178,7 @@ def test_a_similar_deed_that_came_to_light_after_the_pass_is_noted_with_the_awar
 @pytest.mark.parametrize(("day", "codes"), [(date(YEAR, 1, 1), ["year.just_begun"]), (date(YEAR, 4, 1), [])])
 def test_merit_of_a_year_that_has_just_begun_is_questioned(people_office, day, codes):
     case = replace(people_office.propose("a"), kind=CommendationKind.MERIT, achieved_to=date(YEAR, 12, 31))
-    findings = people_office.database.final_checks.map_findings([case], datetime.combine(day, time(0, 10), HANOI))[
+    findings = people_office.database.award_checks.map_findings([case], datetime.combine(day, time(0, 10), HANOI))[
         case.id
     ]
     assert [finding.code for finding in findings if finding.rule_id == "year"] == codes
@@ -189,7 +189,7 @@ def test_a_measure_that_the_cases_rules_do_not_judge_is_shown(people_office):
     people_office.database.rulebooks.save_rulebooks([people_office.rulebook], people_office.now)
     case = people_office.propose("a")
     people_office.declare_and_confirm("a", Discipline("warning", date(YEAR, 1, 1)))
-    assert "discipline_period.not_judged" in list_final_check_codes(people_office, case)
+    assert "discipline_period.not_judged" in list_award_check_codes(people_office, case)
 
 
 def test_an_award_over_an_agencys_objection_is_noted(people_office):
@@ -273,7 +273,7 @@ def test_two_titles_are_not_each_reduced_for_the_other(people_office):
 def test_a_signed_title_shows_that_its_prize_has_become_wrong(people_office):
     def list_codes_of(decision):
         case = people_office.database.case_queries.get_nomination(decision.recipients[0].nomination_id)
-        findings = people_office.database.final_checks.map_findings([case], people_office.now, [decision])[case.id]
+        findings = people_office.database.award_checks.map_findings([case], people_office.now, [decision])[case.id]
         return [finding.code for finding in findings if "prize" in finding.code]
 
     first, second = (people_office.sign_decision(draft_title(people_office, record_id)) for record_id in "ab")
@@ -304,10 +304,10 @@ def test_the_signer_learns_what_speaks_against_the_award_on_a_namesakes_record(p
         people_office.propose(id_, "flood", unit_id="ban-dan-toc", birth=birth)
         for id_, birth in (("b", "1980-05-01"), ("c", "1991"))
     )
-    assert list_final_check_codes(people_office, same) == ["namesake.achievement_granted", "namesake.disciplined"]
-    assert list_final_check_codes(people_office, other) == []
+    assert list_award_check_codes(people_office, same) == ["namesake.achievement_granted", "namesake.disciplined"]
+    assert list_award_check_codes(people_office, other) == []
     unborn = people_office.propose("d", "", unit_id="so-van-hoa", kind=CommendationKind.MERIT, achievement_id="")
-    assert "namesake.disciplined" in list_final_check_codes(people_office, unborn)
+    assert "namesake.disciplined" in list_award_check_codes(people_office, unborn)
 
 
 def test_a_sheet_that_was_signed_with_the_full_prize_is_entered_and_noted(people_office):

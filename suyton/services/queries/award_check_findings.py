@@ -3,8 +3,8 @@
 from collections.abc import Collection, Iterable
 
 from suyton.adapters.persistence.database import Database
+from suyton.domain.award_check.warnings import reveals_discipline
 from suyton.domain.decision.state import Decision
-from suyton.domain.final_check.warnings import reveals_discipline
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.record.record import Finding
 from suyton.services.papers.dependencies import Reader
@@ -24,7 +24,7 @@ def load_findings(
     """Map the id of each case in the reader's province to its findings. Only the central offices get any."""
     readable_cases = [case for case in cases if reader.visibility.can_read_whole_province(case.province_id)]
     findings_by_case_id = (
-        database.final_checks.map_findings(readable_cases, reader.at, decisions) if readable_cases else {}
+        database.award_checks.map_findings(readable_cases, reader.at, decisions) if readable_cases else {}
     )
     if is_shown:
         for case in readable_cases:
@@ -34,7 +34,7 @@ def load_findings(
 
 def load_appraisal_findings(database: Database, reader: Reader, case: Nomination) -> list[Finding]:
     """List the findings that the appraiser should see in addition to the eligibility verdict."""
-    warnings = database.final_checks.list_warnings(case, reader.at)
+    warnings = database.award_checks.list_warnings(case, reader.at)
     _log_read_if_disciplinary(database, reader, case, warnings)
     return warnings
 

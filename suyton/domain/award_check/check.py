@@ -1,4 +1,4 @@
-"""The final check: whether a nomination may be awarded, given the current facts about its nominee.
+"""The award check: whether a nomination may be awarded, given the current facts about its nominee.
 
 Imports, joins, new facts and other cases change the answer until the decision is issued, so the same check runs at every
 step towards it. It forbids a repeated award, a second prize, an excess over a binding allowance, and a leader's award
@@ -10,8 +10,7 @@ from dataclasses import dataclass, field, replace
 from datetime import date, datetime
 
 from suyton.domain import errors
-from suyton.domain.decision.state import Recipient
-from suyton.domain.final_check.duplicate_awards import (
+from suyton.domain.award_check.duplicate_awards import (
     RESERVED,
     Progress,
     Repeat,
@@ -20,13 +19,14 @@ from suyton.domain.final_check.duplicate_awards import (
     list_repeated_honours,
     map_reservations,
 )
-from suyton.domain.final_check.namesakes import NamesakeEvidence, judge_namesake
-from suyton.domain.final_check.warnings import (
+from suyton.domain.award_check.namesakes import NamesakeEvidence, judge_namesake
+from suyton.domain.award_check.warnings import (
     build_warning_finding,
     list_holds_and_measures,
     list_related_awards,
     list_similar_deeds,
 )
+from suyton.domain.decision.state import Recipient
 from suyton.domain.movement.name_evasion_checks import check_movement_not_escaped
 from suyton.domain.movement.state import Movement
 from suyton.domain.nomination import appraisal
@@ -108,7 +108,7 @@ class FinalEvidence:
 
 
 @dataclass(frozen=True)
-class FinalCheck:
+class AwardCheck:
     case: Nomination
     evidence: FinalEvidence
     rulebook: Rulebook | None

@@ -1,4 +1,4 @@
-"""What the final check tells the signer about conditions, and which entries are copies of one award."""
+"""What the award check tells the signer about conditions, and which entries are copies of one award."""
 
 from dataclasses import replace
 from datetime import UTC, date, datetime
@@ -6,7 +6,7 @@ from datetime import UTC, date, datetime
 import pytest
 
 from suyton.adapters.rules import RulePacks
-from suyton.domain.final_check.check import FinalCheck, FinalEvidence
+from suyton.domain.award_check.check import AwardCheck, FinalEvidence
 from suyton.domain.nomination.appraisal import Evidence, build_verdict_audit_facts, judge_nomination_eligibility
 from suyton.domain.record.duplicate_facts import drop_copies
 from suyton.domain.record.fact_acts import FactStanding, RecordedFact
@@ -31,7 +31,7 @@ def list_unmet(record):
     verdict = judge_nomination_eligibility(CASE, Evidence(RECORD), RULES, NOW).verdict
     assert verdict.answer is Answer.CANNOT_TELL  # a condition was open at the appraisal already
     evidence = FinalEvidence(record, appraisal_facts=build_verdict_audit_facts(verdict, "Hà"))
-    return sorted(finding.code for finding in FinalCheck(CASE, evidence, RULES).list_findings(NOW))
+    return sorted(finding.code for finding in AwardCheck(CASE, evidence, RULES).list_findings(NOW))
 
 
 def test_a_condition_that_was_open_at_the_appraisal_hides_none_that_was_proven():

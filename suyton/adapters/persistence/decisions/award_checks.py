@@ -1,4 +1,4 @@
-"""Reads the evidence for the final check, and runs it in the transaction of each step towards an award."""
+"""Reads the evidence for the award check, and runs it in the transaction of each step towards an award."""
 
 from collections import ChainMap, defaultdict
 from collections.abc import Collection, Iterator, Mapping, Sequence
@@ -30,12 +30,8 @@ from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow,
 from suyton.adapters.persistence.tables.organisation import MovementRow
 from suyton.adapters.persistence.transactions import Queries
 from suyton.domain.audit import UNMET_CONDITIONS_FACT
-from suyton.domain.consistency.nominations import find_decision_date
-from suyton.domain.decision.procedure import SIGNED_STAGES, DecisionStage
-from suyton.domain.decision.state import Decision, DecisionKind
-from suyton.domain.errors import NotLeading
-from suyton.domain.final_check.check import FinalCheck, FinalEvidence, SameDayPrizes, list_objections
-from suyton.domain.final_check.duplicate_awards import (
+from suyton.domain.award_check.check import AwardCheck, FinalEvidence, SameDayPrizes, list_objections
+from suyton.domain.award_check.duplicate_awards import (
     Progress,
     Repeat,
     Repeated,
@@ -43,8 +39,12 @@ from suyton.domain.final_check.duplicate_awards import (
     list_claim_keys,
     may_repeat_an_award,
 )
-from suyton.domain.final_check.namesakes import list_renaming_warnings
-from suyton.domain.final_check.warnings import SIMILAR_DEED
+from suyton.domain.award_check.namesakes import list_renaming_warnings
+from suyton.domain.award_check.warnings import SIMILAR_DEED
+from suyton.domain.consistency.nominations import find_decision_date
+from suyton.domain.decision.procedure import SIGNED_STAGES, DecisionStage
+from suyton.domain.decision.state import Decision, DecisionKind
+from suyton.domain.errors import NotLeading
 from suyton.domain.movement.state import Movement
 from suyton.domain.nomination import appraisal
 from suyton.domain.nomination.achievement_reservations import enters_reserving_stage
@@ -80,15 +80,15 @@ _PROGRESS_BY_DECISION_STAGE = {
 }
 
 
-class FinalChecks(Queries):
-    """Runs the final check ahead of an act, so that no workflow, signature or number is wasted on a refusal."""
+class AwardChecks(Queries):
+    """Runs the award check ahead of an act, so that no workflow, signature or number is wasted on a refusal."""
 
     def check_proposal(self, draft: Nomination) -> None:
         with self._transactions.open_read_session() as session:
             _check_case(session, draft, Progress.PROPOSED, ())
 
     def check_next_step(self, decision: Decision) -> None:
-        """Run the final check for the decision's next step (drafting, signing or issuing), and raise if it fails."""
+        """Run the award check for the decision's next step (drafting, signing or issuing), and raise if it fails."""
         next_progress_by_stage = {DecisionStage.NEW: Progress.DRAFTED, DecisionStage.IN_SIGNING: Progress.SIGNED}
         with self._transactions.open_read_session() as session:
             check_recipients(session, decision, next_progress_by_stage.get(decision.stage, Progress.GRANTED))
@@ -96,16 +96,16 @@ class FinalChecks(Queries):
     def map_findings(
         self, cases: Collection[Nomination], at: datetime, decisions: Collection[Decision] = ()
     ) -> dict[str, tuple[Finding, ...]]:
-        """Map each case's id to the final check's findings against its award. Show them only to provincial staff."""
+        """Map each case's id to the award check's findings against its award. Show them only to provincial staff."""
         with self._transactions.open_read_session() as session:
-            checks = _add_conditions(session, read_final_checks(session, list(cases), decisions))
+            checks = _add_conditions(session, read_award_checks(session, list(cases), decisions))
             signed_decisions = (decision for decision in decisions if decision.stage in SIGNED_STAGES)
             prizes_by_case_id = ChainMap(
                 *(read_same_day_prizes(session, decision, SIGNED_STAGES) for decision in signed_decisions)
             )
             printed_title_ids_by_case_id = map_printed_titles(session, decisions)
 
-        def list_findings(check: FinalCheck) -> tuple[Finding, ...]:
+        def list_findings(check: AwardCheck) -> tuple[Finding, ...]:
             evidence = replace(check.evidence, printed_title_ids=printed_title_ids_by_case_id.get(check.case.id, ()))
             return _with_same_day_prizes(replace(check, evidence=evidence), prizes_by_case_id).list_findings(at)
 
@@ -114,7 +114,7 @@ class FinalChecks(Queries):
     def list_warnings(self, case: Nomination, at: datetime) -> list[Finding]:
         """List warnings for the appraiser, such as namesakes and other cases. Show them only to provincial staff."""
         with self._transactions.open_read_session() as session:
-            (check,) = add_warning_evidence(session, read_final_checks(session, [case], with_member_counts=False))
+            (check,) = add_warning_evidence(session, read_award_checks(session, [case], with_member_counts=False))
         return [*dict.fromkeys(check.list_warnings(at))]
 
     def map_renaming_doubts(self, new_names_by_case_id: Mapping[str, str]) -> dict[str, list[Finding]]:
@@ -132,7 +132,7 @@ def _map_renaming_doubts(
     session: Session, cases_and_new_names: Sequence[tuple[Nomination, str]]
 ) -> dict[str, list[Finding]]:
     """For each (case, new name), map the case's id to the warnings that the new name raises."""
-    checks = read_final_checks(session, [case for case, _ in cases_and_new_names], with_member_counts=False)
+    checks = read_award_checks(session, [case for case, _ in cases_and_new_names], with_member_counts=False)
     renamed_nominees = [
         replace(check.nominee, name=name) for check, (_, name) in zip(checks, cases_and_new_names, strict=True)
     ]
@@ -171,7 +171,7 @@ def check_nomination_step(session: Session, before: Nomination | None, step: Ste
 
     findings: list[Finding] = []
     if after.stage in GRANTED_STAGES and after.stage is not stage_before:
-        (check,) = _add_conditions(session, read_final_checks(session, [after]))
+        (check,) = _add_conditions(session, read_award_checks(session, [after]))
         findings += (
             *_add_same_day_prizes(session, check).list_findings(step.entry.at, Progress.GRANTED),
             *list_objections(after),
@@ -183,7 +183,7 @@ def check_nomination_step(session: Session, before: Nomination | None, step: Ste
     return {UNMET_CONDITIONS_FACT: appraisal.findings_to_json(findings)} if findings else {}
 
 
-def _are_similar_deeds_settled(session: Session, check: FinalCheck) -> bool:
+def _are_similar_deeds_settled(session: Session, check: AwardCheck) -> bool:
     """Return whether appraisers have been warned of the nominee's similar deeds.
 
     Of two cases, the one that passes later is warned of the other. Nobody is warned of a record that is linked, or an
@@ -199,24 +199,24 @@ def _are_similar_deeds_settled(session: Session, check: FinalCheck) -> bool:
 
 
 def _check_leads_again(session: Session, case: Nomination) -> None:
-    if _list_cases_without_required_lead(session, read_final_checks(session, [case], with_member_counts=False)):
+    if _list_cases_without_required_lead(session, read_award_checks(session, [case], with_member_counts=False)):
         raise NotLeading(name=case.honoured_name, award=case.award_id, nomination=case.id, variant="hold")
 
 
 def _check_case(session: Session, case: Nomination, progress: Progress, allowance_uses: Sequence[AllowanceUse]) -> None:
-    """Run the final check of one case for this step towards its award, and raise if it fails."""
+    """Run the award check of one case for this step towards its award, and raise if it fails."""
     # A refusal must not tell a unit what stands on a record that it may not read.
     own_unit_ids = {case.unit_id, *([] if case.home_unit_id else [case.merged_unit_id])}
     readable_unit_ids = own_unit_ids if progress is Progress.PROPOSED else None
     if may_repeat_an_award(case):
-        (check,) = read_final_checks(session, [case], reader_units=readable_unit_ids, with_member_counts=False)
+        (check,) = read_award_checks(session, [case], reader_units=readable_unit_ids, with_member_counts=False)
         replace(check, evidence=replace(check.evidence, allowance_uses=allowance_uses)).check_may_reach(progress)
     else:
         check_within_allowances(case, allowance_uses)
 
 
 def check_decision_step(session: Session, before: Decision | None, after: Decision) -> None:
-    """Run the final check when a decision is drafted, signed, numbered or issued, or a cancellation is annulled.
+    """Run the award check when a decision is drafted, signed, numbered or issued, or a cancellation is annulled.
 
     A decision that was signed by hand is never refused. The findings against it are recorded with each award.
     """
@@ -258,7 +258,7 @@ def _check_cases(session: Session, cases: Sequence[Nomination], decision: Decisi
     prizes_by_case_id = (
         read_same_day_prizes(session, decision, counted_stages) if decision.stage in SIGNED_STAGES else {}
     )
-    checks = read_final_checks(session, cases, [decision], with_member_counts=False)
+    checks = read_award_checks(session, cases, [decision], with_member_counts=False)
     ids_without_lead = _list_cases_without_required_lead(session, checks)
     for check in checks:
         evidence = replace(
@@ -269,7 +269,7 @@ def _check_cases(session: Session, cases: Sequence[Nomination], decision: Decisi
         _with_same_day_prizes(replace(check, evidence=evidence), prizes_by_case_id).check_may_reach(progress)
 
 
-def _list_cases_without_required_lead(session: Session, checks: Sequence[FinalCheck]) -> set[str]:
+def _list_cases_without_required_lead(session: Session, checks: Sequence[AwardCheck]) -> set[str]:
     cases_and_rulebooks = [(check.case, check.rulebook) for check in checks if check.case.round_id and check.rulebook]
     cases_needing_lead = [
         (case, rulebook) for case, rulebook in cases_and_rulebooks if rulebook.award(case.award_id).must_lead_bloc
@@ -295,15 +295,15 @@ def _read_recipients(session: Session, decision: Decision) -> list[Nomination]:
     return [cases_by_id[case_id] for case_id in case_ids if case_id in cases_by_id]
 
 
-def read_final_checks(
+def read_award_checks(
     session: Session,
     cases: Sequence[Nomination],
     decisions: Collection[Decision] = (),
     reader_units: ReaderUnits = None,
     *,
     with_member_counts: bool = True,
-) -> list[FinalCheck]:
-    """Load each case's final check: the nominee's records and conflicting cases, in a fixed number of queries.
+) -> list[AwardCheck]:
+    """Load each case's award check: the nominee's records and conflicting cases, in a fixed number of queries.
 
     The counts of a unit's honoured members are needed only to recheck award conditions, not for `check_may_reach`.
     """
@@ -334,7 +334,7 @@ def read_final_checks(
             records=subject_file.linked,
             facts=subject_file.facts,
         )
-        checks.append(FinalCheck(case, evidence, rulebooks_by_edition[case.pack_id, case.pack_sha256]))
+        checks.append(AwardCheck(case, evidence, rulebooks_by_edition[case.pack_id, case.pack_sha256]))
     return checks
 
 
@@ -450,7 +450,7 @@ def _read_progress(session: Session, nomination_ids: Collection[str]) -> dict[st
     return progress_by_case_id
 
 
-def _add_conditions(session: Session, checks: Sequence[FinalCheck]) -> list[FinalCheck]:
+def _add_conditions(session: Session, checks: Sequence[AwardCheck]) -> list[AwardCheck]:
     """Add the evidence for rechecking award conditions: the appraisal's result, and whether the unit tops its bloc."""
     if not checks:
         return []
@@ -461,7 +461,7 @@ def _add_conditions(session: Session, checks: Sequence[FinalCheck]) -> list[Fina
     appraisal_details_by_chain = dict(session.execute(appraisals_query.order_by(EntryRow.id)).all())
     rounds_by_id = _read_rounds(session, {check.case.round_id for check in checks if not check.case.subject_id} - {""})
 
-    def add_evidence(check: FinalCheck) -> FinalCheck:
+    def add_evidence(check: AwardCheck) -> AwardCheck:
         case = check.case
         is_unit_itself = not case.subject_id
         round_ = rounds_by_id.get(case.round_id) if is_unit_itself else None
@@ -474,12 +474,12 @@ def _add_conditions(session: Session, checks: Sequence[FinalCheck]) -> list[Fina
     return add_warning_evidence(session, list(map(add_evidence, checks)))
 
 
-def add_warning_evidence(session: Session, checks: Sequence[FinalCheck]) -> list[FinalCheck]:
+def add_warning_evidence(session: Session, checks: Sequence[AwardCheck]) -> list[AwardCheck]:
     """Add the evidence for warnings, which block nothing: the nominees' other notable cases and their namesakes."""
     return add_namesakes(session, add_other_cases(session, checks))
 
 
-def add_other_cases(session: Session, checks: Sequence[FinalCheck]) -> list[FinalCheck]:
+def add_other_cases(session: Session, checks: Sequence[AwardCheck]) -> list[AwardCheck]:
     nomination_table = NominationRow
     exceptional_achievement_years = {check.case.year for check in checks if check.case.kind is CommendationKind.SUDDEN}
     has_gone_wrong = (
@@ -497,7 +497,7 @@ def add_other_cases(session: Session, checks: Sequence[FinalCheck]) -> list[Fina
     ]
 
 
-def add_namesakes(session: Session, checks: Sequence[FinalCheck]) -> list[FinalCheck]:
+def add_namesakes(session: Session, checks: Sequence[AwardCheck]) -> list[AwardCheck]:
     namesakes_per_case = read_namesakes(session, [check.case for check in checks], [check.nominee for check in checks])
     return [
         replace(check, evidence=replace(check.evidence, namesakes=namesakes))
@@ -505,7 +505,7 @@ def add_namesakes(session: Session, checks: Sequence[FinalCheck]) -> list[FinalC
     ]
 
 
-def _add_same_day_prizes(session: Session, check: FinalCheck) -> FinalCheck:
+def _add_same_day_prizes(session: Session, check: AwardCheck) -> AwardCheck:
     """Add the nominee's prizes of the decision's day to the check, if they got another award on that day."""
     case = check.case
     honours = check.evidence.record.honours
@@ -519,5 +519,5 @@ def _add_same_day_prizes(session: Session, check: FinalCheck) -> FinalCheck:
     return _with_same_day_prizes(check, prizes)
 
 
-def _with_same_day_prizes(check: FinalCheck, prizes: Mapping[str, SameDayPrizes]) -> FinalCheck:
+def _with_same_day_prizes(check: AwardCheck, prizes: Mapping[str, SameDayPrizes]) -> AwardCheck:
     return replace(check, evidence=replace(check.evidence, prizes=prizes.get(check.case.id, SameDayPrizes())))
