@@ -62,9 +62,8 @@ def parse_form_as_model(model: type[ModelT], form: FormData) -> ModelT:
         elif name == "facts" and value:
             declared_facts += _parse_json_items(name, value)
             values_by_field[name] = declared_facts
-        elif (
-            value and values_by_field.setdefault(name, value) != value
-        ):  # a browser also sends the fields that were left empty
+        # A browser also sends the fields that were left empty.
+        elif value and values_by_field.setdefault(name, value) != value:
             raise build_validation_error(TWO_VALUES_MESSAGE, "body", name)
 
     try:

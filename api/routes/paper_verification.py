@@ -19,7 +19,7 @@ from api.web.openapi_responses import UPLOAD_ERRORS, describe, describe_errors, 
 from api.web.route_classes import JsonRoute
 from suyton.adapters.persistence.transactions import require_found
 from suyton.domain import errors
-from suyton.domain.decision.issuing import PaperStanding
+from suyton.domain.decision.issuing.public_status import PaperStanding
 from suyton.services.errors import TooManyRequests
 from suyton.services.paper_verification import (
     CheckedFile,

@@ -4,7 +4,7 @@ from dataclasses import dataclass
 from datetime import date
 
 from api.schemas.fields import build_from_attributes
-from suyton.domain.decision.issuing import calculate_prize
+from suyton.domain.decision.issuing.prizes import calculate_prize
 from suyton.domain.errors import PrizeUncertain
 from suyton.domain.rules.award_rules import SubjectKind
 from suyton.domain.rules.pack_display import Edition, Stated

@@ -16,7 +16,7 @@ from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.requests import Draft
 from suyton.domain.decision.state import CorrectedDetails, Decision, DecisionKind
 from suyton.domain.endpoint_declaration import EXAMPLE_ID, Endpoint, HasEndpoint, example_file
-from suyton.domain.nomination.outcomes_and_incidents import CancellationGround
+from suyton.domain.nomination.outcomes.codes import CancellationGround
 from suyton.domain.request import Files, LookedUp, Reason, Request, Text, Year
 from suyton.domain.roles_and_permissions import Actor
 from suyton.domain.round.requests import LaunchYear, OpenRound

@@ -129,9 +129,8 @@ def fix_all_caps(name: str, *, is_person: bool = False) -> str:
         begins_place_name = previous_place_name == " " and place_name.strip(" ,")
         ends_place_name = previous_place_name[-2:-1].isalpha() and not place_name
         is_part_of_place = _SPELLINGS.get(previous_phrase) in _KINDS_OF_PLACE and (begins_place_name or ends_place_name)
-        is_part_of_place = is_part_of_place or (
-            begins_place_name and phrase.lower() in HAMLET_KINDS
-        )  # “Tiểu học Bản Thi”
+        # As in “Tiểu học Bản Thi”.
+        is_part_of_place = is_part_of_place or (begins_place_name and phrase.lower() in HAMLET_KINDS)
         recased_name += phrase.title() if is_part_of_place else _SPELLINGS[phrase]
         recased_name += " ".join(map(_recase_word_of_place, place_name.split(" ")))
         previous_phrase = phrase

@@ -8,7 +8,7 @@ from collections.abc import Mapping, Sequence
 from datetime import date
 from unicodedata import normalize
 
-from suyton.domain.decision.issuing import get_decision_date
+from suyton.domain.decision.issuing.paper import get_decision_date
 from suyton.domain.decision.printed_drafts import build_print_qr_url
 from suyton.domain.decision.state import NO_CORRECTIONS, CorrectedDetails, Decision, DecisionKind, Recipient
 from suyton.domain.documents import DocumentKind

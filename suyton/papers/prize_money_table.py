@@ -2,7 +2,7 @@
 
 from datetime import date
 
-from suyton.domain.decision.issuing import find_base_wage
+from suyton.domain.decision.issuing.prizes import find_base_wage
 from suyton.domain.decision.state import Decision, Recipient
 from suyton.domain.rules.award_rules import SubjectKind
 from suyton.domain.rules.rulebook import AwardRule, Rulebook

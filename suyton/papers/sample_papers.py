@@ -11,7 +11,7 @@ from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.state import Decision, DecisionKind, Recipient
 from suyton.domain.documents import DocumentKind, DocumentReference
 from suyton.domain.ministry_report_tables import TableLine, YearlyTable
-from suyton.domain.nomination.outcomes_and_incidents import CancellationGround
+from suyton.domain.nomination.outcomes.codes import CancellationGround
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.record.record import SubjectRecord

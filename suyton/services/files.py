@@ -16,10 +16,7 @@ from suyton.adapters.persistence.history.entry_filters import HistoryFilter
 from suyton.adapters.persistence.paging import iterate_all_items
 from suyton.adapters.persistence.queries.visibility import Visibility
 from suyton.domain.case_references import parse_chain
-from suyton.domain.decision.issuing import (
-    PaperStage,
-    map_files_by_stage,
-)
+from suyton.domain.decision.issuing.paper import PaperStage, map_files_by_stage
 from suyton.domain.documents import UNUSED_UPLOAD_DAYS, DocumentReference, sanitize_file_name
 from suyton.domain.errors import DocumentMissing, DocumentNotPrepared
 from suyton.domain.roles_and_permissions import Actor, Role

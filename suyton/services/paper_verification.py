@@ -13,12 +13,9 @@ from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.sandbox import MAX_CONCURRENT
 from suyton.adapters.threads import run_in_threadpool
-from suyton.domain.decision.issuing import (
-    PaperStage,
-    PaperStanding,
-    build_public_decision_status,
-    parse_lookup_code,
-)
+from suyton.domain.decision.issuing.lookup_codes import parse_lookup_code
+from suyton.domain.decision.issuing.paper import PaperStage
+from suyton.domain.decision.issuing.public_status import PaperStanding, build_public_decision_status
 from suyton.domain.decision.signature_check_results import Examination
 from suyton.domain.decision.state import Decision
 from suyton.domain.errors import CheckerBusy, FileTooLarge

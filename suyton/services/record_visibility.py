@@ -42,9 +42,8 @@ def select_units_to_search(
 def log_sensitive_record_read(database: Database, subject_file: SubjectFile, actor: Actor, at: datetime) -> None:
     """Log the read if the subject's record has a disciplinary measure and the reader is outside the subject's unit."""
     if disciplined_record_ids := {fact.subject_id for fact in subject_file.facts if fact.kind is FactKind.DISCIPLINE}:
-        for record_id in sorted(
-            {subject_file.subject.id, *disciplined_record_ids}
-        ):  # a linked record may hold the measure
+        # A linked record may hold the measure.
+        for record_id in sorted({subject_file.subject.id, *disciplined_record_ids}):
             database.user_data.log_discipline_read(record_id, subject_file.subject.unit_id, actor, at)
 
 

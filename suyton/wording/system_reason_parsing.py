@@ -10,7 +10,7 @@ import string
 from collections.abc import Mapping
 from datetime import datetime
 
-from suyton.domain.nomination import outcomes_and_incidents
+from suyton.domain.nomination.outcomes.reasons import STORED_REASONS
 from suyton.domain.rules import pack_choice_reasons
 
 _PLACEHOLDER_PATTERNS = {"": "(?P<{}>.*)", "pack": r"(?P<{}>[\w-]+)\S*", "day": r"(?P<{}>\d\d/\d\d/\d{{4}})"}
@@ -27,7 +27,7 @@ def _compile_template_to_regex(text: str) -> re.Pattern[str]:
 
 _REASON_PATTERNS = {
     code: _compile_template_to_regex(text)
-    for code, text in {**outcomes_and_incidents.STORED_REASONS, **pack_choice_reasons.STORED_REASONS}.items()
+    for code, text in {**STORED_REASONS, **pack_choice_reasons.STORED_REASONS}.items()
 }
 
 

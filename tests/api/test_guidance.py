@@ -7,7 +7,7 @@ import pytest
 from activities.error_conversion import find_refusal_in_causes, to_application_error
 from api.web.translated_reasons import translate_reasons
 from suyton.domain.errors import ListFact, ScoreMissing
-from suyton.domain.nomination.outcomes_and_incidents import UNCOUNTED
+from suyton.domain.nomination.outcomes.reasons import UNCOUNTED
 from suyton.wording import Wording
 from tests.api.callers import API, format_days_ahead
 

@@ -2,7 +2,8 @@
 
 from collections.abc import Sequence
 
-from suyton.domain.decision.issuing import record_numbered_paper, with_signing_capacity
+from suyton.domain.decision.issuing.paper import record_numbered_paper
+from suyton.domain.decision.issuing.signing_capacity import with_signing_capacity
 from suyton.domain.decision.requests import DrawnPaper, Number, Prepare, Sign
 from suyton.domain.decision.state import Decision, Recipient
 from suyton.domain.documents import DocumentReference

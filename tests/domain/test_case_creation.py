@@ -6,7 +6,7 @@ import pytest
 
 from suyton.domain import case_creation
 from suyton.domain.decision.state import CorrectedDetails
-from suyton.domain.nomination.outcomes_and_incidents import CancellationGround
+from suyton.domain.nomination.outcomes.codes import CancellationGround
 from suyton.domain.roles_and_permissions import Actor
 from suyton.domain.sitting.state import Guest
 

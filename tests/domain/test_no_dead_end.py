@@ -13,7 +13,7 @@ from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.state import DecisionKind
 from suyton.domain.errors import DomainError
 from suyton.domain.nomination import requests as on_case
-from suyton.domain.nomination.outcomes_and_incidents import HoldConclusion
+from suyton.domain.nomination.incidents.holds import HoldConclusion
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.roles_and_permissions import Role

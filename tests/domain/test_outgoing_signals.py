@@ -9,7 +9,8 @@ from suyton.domain.ballot.ballot import LineResult
 from suyton.domain.decision import outgoing_signals as decision_signals
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.nomination.acts_from_other_cases import AddressedAct
-from suyton.domain.nomination.outcomes_and_incidents import Hold, HoldCause, Outcome
+from suyton.domain.nomination.incidents.holds import Hold, HoldCause
+from suyton.domain.nomination.outcomes.codes import Outcome
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.signalled_acts import record_act_from_other_case
 from suyton.domain.nomination.state import Nomination

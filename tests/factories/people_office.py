@@ -10,12 +10,12 @@ from suyton.adapters.features.history_import.store import encode_batches
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.rules import RulePacks
 from suyton.domain.audit import Receipt
-from suyton.domain.decision.issuing import record_numbered_paper
+from suyton.domain.decision.issuing.paper import record_numbered_paper
 from suyton.domain.decision.requests import Issue, IssueOnPaper, Number
 from suyton.domain.decision.state import Decision, DecisionKind
 from suyton.domain.features.history_import.plan import HistoryRow, ListedFact
 from suyton.domain.invariants import Invariant
-from suyton.domain.nomination.outcomes_and_incidents import CancellationGround
+from suyton.domain.nomination.outcomes.codes import CancellationGround
 from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.nomination.requests import Propose
 from suyton.domain.nomination.state import Nomination

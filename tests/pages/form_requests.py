@@ -7,7 +7,8 @@ from typing import Any, NamedTuple
 from suyton.domain.case_creation import Cancellation, Convening, Correction
 from suyton.domain.decision.requests import Number, Prepare, Reassign, SendBack, WordMerit
 from suyton.domain.movement.requests import JoinMovement, ReviewMovement
-from suyton.domain.nomination.outcomes_and_incidents import CancellationGround, HoldCause, RefusalGround
+from suyton.domain.nomination.incidents.holds import HoldCause
+from suyton.domain.nomination.outcomes.codes import CancellationGround, RefusalGround
 from suyton.domain.nomination.requests import Complain, Consult, OpenHold, PassAppraisal, Refuse, ReturnForSupplement
 from suyton.domain.nomination.requests.main_steps import ProvenFact
 from suyton.domain.request import Request, get_request_name

@@ -4,7 +4,7 @@ from dataclasses import dataclass, replace
 from io import BytesIO
 
 from suyton.domain.decision.state import Decision, DecisionKind
-from suyton.domain.nomination.outcomes_and_incidents import CancellationGround
+from suyton.domain.nomination.outcomes.codes import CancellationGround
 from suyton.domain.nomination.procedure import NominationAct
 from suyton.ports import DocumentStore
 from tests.factories.blanks import MERIT

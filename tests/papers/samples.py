@@ -7,7 +7,7 @@ from suyton.adapters.documents.letterheads import read_office_file
 from suyton.adapters.rules import RulePacks
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.state import Decision, DecisionKind, Recipient
-from suyton.domain.nomination.outcomes_and_incidents import CancellationGround
+from suyton.domain.nomination.outcomes.codes import CancellationGround
 from suyton.domain.roles_and_permissions import Role
 from suyton.domain.rules.award_rules import SubjectKind
 from suyton.domain.rules.rulebook import Rulebook

@@ -8,7 +8,7 @@ import pytest
 from suyton.domain.ballot.ties import SecondBallot
 from suyton.domain.decision.drafting import sort_by_subject_kind
 from suyton.domain.decision.state import CorrectedDetails, DecisionKind
-from suyton.domain.nomination import outcomes_and_incidents
+from suyton.domain.nomination.outcomes.reasons import UNCOUNTED
 from suyton.domain.record.record import Honour
 from suyton.domain.rules.award_rules import CommendationKind, Station, SubjectKind
 from suyton.domain.units.organisation import Province, Unit
@@ -186,7 +186,7 @@ def test_a_count_says_who_was_voted_on_again_and_whether_it_came_to_anything():
     expected_texts = {
         second: "có số phiếu bằng nhau; số liệu lấy theo lần bỏ phiếu sau.",
         replace(second, is_fresh=True): "có khiếu nại đúng; số liệu lấy theo lần bỏ phiếu sau.",
-        replace(second, void=outcomes_and_incidents.UNCOUNTED): f"không có kết quả. {outcomes_and_incidents.UNCOUNTED}",
+        replace(second, void=UNCOUNTED): f"không có kết quả. {UNCOUNTED}",
         None: "",
     }
     for again, words in expected_texts.items():

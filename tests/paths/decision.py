@@ -9,7 +9,7 @@ import pytest
 from suyton.domain.decision.requests import Reassign, StrikeRecipient
 from suyton.domain.decision.state import DecisionKind
 from suyton.domain.errors import AlreadyCancelled, LastRecipient, NoLiveAssignment, NotTheSigner, RecoveryTooMuch
-from suyton.domain.nomination.outcomes_and_incidents import CancellationGround
+from suyton.domain.nomination.outcomes.codes import CancellationGround
 from suyton.domain.nomination.requests import Complain, RecordHigherDecision, RecordRecovery
 from suyton.domain.roles_and_permissions import Role
 from suyton.domain.rules.award_rules import Limit, Prize, Station, SubjectKind

@@ -3,7 +3,8 @@
 from datetime import timedelta
 
 from suyton.domain.decision.requests import SendBack, StrikeRecipient, TakeBackDraft
-from suyton.domain.nomination.outcomes_and_incidents import HoldCause, HoldConclusion, RefusalGround
+from suyton.domain.nomination.incidents.holds import HoldCause, HoldConclusion
+from suyton.domain.nomination.outcomes.codes import RefusalGround
 from suyton.domain.nomination.requests import (
     AnswerComplaint,
     CloseConsultation,

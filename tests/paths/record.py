@@ -6,7 +6,7 @@ from datetime import UTC, date, datetime
 import pytest
 
 from suyton.domain.errors import EligibilityUnproven, NotEligible
-from suyton.domain.nomination.outcomes_and_incidents import RefusalGround
+from suyton.domain.nomination.outcomes.codes import RefusalGround
 from suyton.domain.record.record import Fact, Honour, Initiative, Rating, RatingLevel
 from suyton.domain.rules.award_rules import (
     CommendationKind,

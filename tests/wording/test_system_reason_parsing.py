@@ -5,7 +5,8 @@ from datetime import date
 import pytest
 
 from suyton.domain.ballot.ballot import LineResult
-from suyton.domain.nomination import outcomes_and_incidents
+from suyton.domain.nomination.outcomes import reasons
+from suyton.domain.nomination.outcomes.reasons import STORED_REASONS
 from suyton.domain.rules import pack_choice_reasons
 from suyton.wording import LANGUAGES, Wording
 
@@ -29,7 +30,7 @@ FACTS = {
 
 @pytest.mark.parametrize(
     ("code", "text"),
-    [*outcomes_and_incidents.STORED_REASONS.items(), *pack_choice_reasons.STORED_REASONS.items()],
+    [*STORED_REASONS.items(), *pack_choice_reasons.STORED_REASONS.items()],
     ids=lambda text: text[:20],
 )
 def test_every_text_that_a_case_stores_exists_in_both_languages(code, text):
@@ -41,7 +42,7 @@ def test_every_text_that_a_case_stores_exists_in_both_languages(code, text):
         assert "{" not in translated
 
 
-@pytest.mark.parametrize("module", [outcomes_and_incidents, pack_choice_reasons])
+@pytest.mark.parametrize("module", [reasons, pack_choice_reasons])
 def test_no_text_that_a_case_stores_is_forgotten(module):
     public = {name: value for name, value in vars(module).items() if name[0].isalpha()}
     written = {name for name, value in public.items() if isinstance(value, str)}
@@ -50,7 +51,7 @@ def test_no_text_that_a_case_stores_is_forgotten(module):
 
 
 def test_each_way_a_count_ends_without_the_award_has_its_text():
-    assert set(LineResult) - {LineResult.CARRIED, LineResult.ANNULLED} <= set(outcomes_and_incidents.STORED_REASONS)
+    assert set(LineResult) - {LineResult.CARRIED, LineResult.ANNULLED} <= set(STORED_REASONS)
 
 
 @pytest.mark.parametrize(

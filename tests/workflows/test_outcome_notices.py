@@ -3,7 +3,7 @@
 import pytest
 
 from suyton.domain.decision.state import DecisionKind
-from suyton.domain.nomination.outcomes_and_incidents import RefusalGround
+from suyton.domain.nomination.outcomes.codes import RefusalGround
 from suyton.domain.nomination.requests import KeepDossier, RecordHigherDecision, Resubmit
 from suyton.domain.rules.award_rules import Station
 from suyton.domain.working_days import HANOI

@@ -3,7 +3,7 @@
 import pytest
 
 from suyton.domain.decision.state import DecisionKind
-from suyton.domain.nomination.outcomes_and_incidents import CancellationGround
+from suyton.domain.nomination.outcomes.codes import CancellationGround
 from suyton.domain.rules.award_rules import Station
 from tests.paths.decision import create_awarded_nomination
 from tests.paths.paper import correct_paper_entry

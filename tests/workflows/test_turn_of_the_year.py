@@ -6,7 +6,7 @@ import pytest
 
 from suyton.adapters.persistence.decisions.queries import DecisionFilter
 from suyton.adapters.persistence.queries.nomination_filters import NominationFilter
-from suyton.domain.decision.issuing import get_decision_date, get_signing_date
+from suyton.domain.decision.issuing.paper import get_decision_date, get_signing_date
 from suyton.domain.ministry_report_tables import get_reporting_period
 from suyton.domain.working_days import HANOI, end_of_day, format_official_date
 from suyton.papers.certificate import build_certificate_pages

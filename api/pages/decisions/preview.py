@@ -7,7 +7,7 @@ from api.pages.base.context import PageContext
 from api.pages.decisions.drafting import list_provinces_user_may_draft_in
 from api.pages.decisions.hand_signed_entry import build_scan_preview
 from suyton.adapters.documents.uploads.previews import PREVIEWABLE_MEDIA_TYPES
-from suyton.domain.decision.issuing import PaperStage, map_files_by_stage
+from suyton.domain.decision.issuing.paper import PaperStage, map_files_by_stage
 from suyton.domain.decision.state import Decision
 from suyton.domain.errors import DomainError, NotAScan
 from suyton.services.files import open_decision_pdf

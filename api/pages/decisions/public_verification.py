@@ -10,7 +10,9 @@ from api.pages.base.form_parsing import Form, RedisplayedForm
 from api.web.auth.authentication import get_client_ip
 from api.web.middleware.body_limit import accepts_uploads
 from api.web.route_classes import SnapshotRoute
-from suyton.domain.decision.issuing import PaperStage, PaperStanding, format_lookup_code, parse_lookup_code
+from suyton.domain.decision.issuing.lookup_codes import format_lookup_code, parse_lookup_code
+from suyton.domain.decision.issuing.paper import PaperStage
+from suyton.domain.decision.issuing.public_status import PaperStanding
 from suyton.domain.errors import DomainError
 from suyton.services.errors import get_http_status
 from suyton.services.paper_verification import (

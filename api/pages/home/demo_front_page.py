@@ -26,7 +26,7 @@ from api.web.container import Container
 from api.web.demo_accounts_and_tours import Colleagues, Demonstration
 from api.web.route_classes import SnapshotRoute
 from suyton.adapters.persistence.accounts.form_drafts import FormDraft
-from suyton.domain.decision.issuing import may_print_certificates
+from suyton.domain.decision.issuing.certificate_printing import may_print_certificates
 from suyton.domain.documents import DocumentReference
 from suyton.domain.nomination.candidature import Candidature
 from suyton.domain.nomination.procedure import NominationStage

@@ -14,7 +14,7 @@ from api.pages.base.context import PageContext
 from api.pages.nominations.record_rename_warnings import describe_other_uses
 from api.pages.nominations.view_model import NominationView
 from suyton.domain.nomination import requests as nomination_requests
-from suyton.domain.nomination.outcomes_and_incidents import DIRECT_HOLD_CAUSES
+from suyton.domain.nomination.incidents.holds import DIRECT_HOLD_CAUSES
 from suyton.domain.nomination.procedure import LISTED_STAGES, NominationStage
 from suyton.domain.nomination.state import Nomination, get_complaint_answerer_role
 from suyton.domain.record.record import Answer

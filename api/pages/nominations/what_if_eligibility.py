@@ -14,7 +14,7 @@ from api.pages.base.dependencies import SignedIn
 from api.pages.base.form_parsing import Form, FormError, RedisplayedForm, find_choice, parse_year
 from api.web.route_classes import SnapshotRoute
 from suyton.domain.errors import DomainError
-from suyton.domain.nomination.outcomes_and_incidents import HoldCause
+from suyton.domain.nomination.incidents.holds import HoldCause
 from suyton.domain.nomination.status_explanation import (
     Foresight,
     list_facts_needed_for_award,

@@ -245,9 +245,8 @@ def _build_sheet_total_response(ctx: PageContext, round_id: str, unit_id: str, f
     messages = {
         error.field: ctx.format_form_error(error)
         for error in sheet.errors
-        if form.get_text(
-            error.field.replace(REASON_PREFIX, POINTS_PREFIX, 1)
-        )  # a field that is still blank is not an error yet
+        # A field that is still blank is not an error yet.
+        if form.get_text(error.field.replace(REASON_PREFIX, POINTS_PREFIX, 1))
     }
     return JSONResponse({"total": ctx.format_number(_sum_sheet_points(table, sheet.lines)), "faults": messages})
 

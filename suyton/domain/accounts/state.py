@@ -38,9 +38,8 @@ class Office:
 
 def list_assignable_offices(province: Province, unit_ids: Collection[str]) -> list[Office]:
     """List the offices of the province, its standing body, its council and each unit, and then the operators'."""
-    standing_body_and_unit_ids = dict.fromkeys(
-        (province.standing_body_id, *unit_ids)
-    )  # the standing body may be a unit too
+    # The standing body may be a unit too.
+    standing_body_and_unit_ids = dict.fromkeys((province.standing_body_id, *unit_ids))
     scopes = [
         (ScopeKind.PROVINCE, province.id),
         (ScopeKind.STANDING_BODY, province.standing_body_id),

@@ -34,7 +34,7 @@ from suyton.domain.nomination.achievement_reservations import build_already_used
 from suyton.domain.nomination.allowance_use import AllowanceUse, check_within_allowances
 from suyton.domain.nomination.appraisal import Evidence
 from suyton.domain.nomination.candidature import has_merit_year_just_begun
-from suyton.domain.nomination.outcomes_and_incidents import AgencyAnswer
+from suyton.domain.nomination.incidents.consultations import AgencyAnswer
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.record.claim_facts import is_discipline_in_year
 from suyton.domain.record.fact_acts import FactStanding, RecordedFact, Subject

@@ -6,7 +6,7 @@ from datetime import date, datetime
 
 from suyton.domain.name_matching import fold_for_search, slugify_name
 from suyton.domain.nomination.achievement_reservations import RELEASING_STAGES
-from suyton.domain.nomination.outcomes_and_incidents import Outcome
+from suyton.domain.nomination.outcomes.codes import Outcome
 from suyton.domain.nomination.procedure import CANCELLED_STAGES
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.record.claim_facts import is_discipline_in_year

@@ -8,7 +8,8 @@ from datetime import date, datetime
 from suyton.domain.consistency import repair_instructions
 from suyton.domain.consistency.nominations import find_decision_date
 from suyton.domain.decision.corrections import apply_later_decisions
-from suyton.domain.decision.issuing import find_base_wage, get_decision_date
+from suyton.domain.decision.issuing.paper import get_decision_date
+from suyton.domain.decision.issuing.prizes import find_base_wage
 from suyton.domain.decision.outgoing_signals import list_acts_on_renumbering
 from suyton.domain.decision.printed_drafts import (
     DRAFT_CHANGE_TAGS,

@@ -11,7 +11,8 @@ from datetime import datetime
 
 from suyton.domain import errors
 from suyton.domain.decision.corrections import apply_corrected_details, apply_later_decisions
-from suyton.domain.decision.issuing import get_decision_date, with_calculated_prizes, with_recipients
+from suyton.domain.decision.issuing.paper import get_decision_date
+from suyton.domain.decision.issuing.prizes import with_calculated_prizes, with_recipients
 from suyton.domain.decision.namesakes import with_namesake_positions
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.state import NO_CORRECTIONS, Decision, DecisionKind, Recipient

@@ -9,7 +9,7 @@ from dataclasses import replace
 from datetime import datetime
 
 from suyton.domain import errors
-from suyton.domain.decision.issuing import with_signer
+from suyton.domain.decision.issuing.signing_capacity import with_signer
 from suyton.domain.decision.procedure import ENDED_EARLY_STAGES
 from suyton.domain.decision.state import AnnulledEntry, Decision, DecisionKind
 from suyton.domain.nomination.acts_from_other_cases import check_all_at_stage

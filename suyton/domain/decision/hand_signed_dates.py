@@ -9,7 +9,7 @@ from datetime import date
 
 from suyton.domain import errors
 from suyton.domain.audit import Entry
-from suyton.domain.decision.issuing import get_decision_date
+from suyton.domain.decision.issuing.paper import get_decision_date
 from suyton.domain.decision.state import Decision
 from suyton.domain.nomination.history.earliest_allowed_dates import EarliestDay, find_last_vote_or_appraisal
 

@@ -5,11 +5,12 @@ from dataclasses import replace
 
 from suyton.domain.case_messages import ListChange, Signals
 from suyton.domain.decision.corrections import correct_recipient
-from suyton.domain.decision.issuing import get_decision_date
+from suyton.domain.decision.issuing.paper import get_decision_date
 from suyton.domain.decision.procedure import DecisionAct, DecisionStage
 from suyton.domain.decision.state import Decision, DecisionKind, Recipient
 from suyton.domain.nomination.acts_from_other_cases import AddressedAct, ListAct
-from suyton.domain.nomination.outcomes_and_incidents import DRAFT_RETURNED, DRAFT_TAKEN_BACK, LEFT_DRAFT, Outcome
+from suyton.domain.nomination.outcomes.codes import Outcome
+from suyton.domain.nomination.outcomes.reasons import DRAFT_RETURNED, DRAFT_TAKEN_BACK, LEFT_DRAFT
 from suyton.domain.nomination.procedure import NominationAct
 
 ACT_ON_ISSUE = {

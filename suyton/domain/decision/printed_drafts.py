@@ -13,12 +13,8 @@ from enum import StrEnum
 from unicodedata import normalize
 
 from suyton.domain import errors
-from suyton.domain.decision.issuing import (
-    LOOKUP_CODE_LENGTH,
-    deduct_prize_already_paid,
-    format_lookup_code,
-    with_recipients,
-)
+from suyton.domain.decision.issuing.lookup_codes import LOOKUP_CODE_LENGTH, format_lookup_code
+from suyton.domain.decision.issuing.prizes import deduct_prize_already_paid, with_recipients
 from suyton.domain.decision.procedure import PROCEDURE, DecisionAct
 from suyton.domain.decision.state import Decision
 from suyton.domain.nomination.procedure import NominationStage

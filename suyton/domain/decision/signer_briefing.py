@@ -10,8 +10,9 @@ from suyton.domain.award_check.warnings import SIMILAR_DEED
 from suyton.domain.decision.corrections import prints_same_words_twice
 from suyton.domain.decision.state import Recipient
 from suyton.domain.invariants import Violation
+from suyton.domain.nomination.incidents.consultations import AgencyAnswer
+from suyton.domain.nomination.incidents.spelling_corrections import SpellingCorrection
 from suyton.domain.nomination.opinions_and_objections import ANSWER_TAGS
-from suyton.domain.nomination.outcomes_and_incidents import AgencyAnswer, SpellingCorrection
 from suyton.domain.nomination.procedure import NominationAct, list_audit_tags
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.nomination.summary import (

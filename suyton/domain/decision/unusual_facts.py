@@ -8,7 +8,7 @@ from suyton.domain.ballot.ballot import Candidate, Voter
 from suyton.domain.decision.procedure import RECIPIENT_STRUCK, RETURNED, SENT_BACK
 from suyton.domain.decision.signer_briefing import LEFT_DRAFT_TAGS, IrregularityKind, UnusualFact
 from suyton.domain.name_matching import may_be_same_name, strip_namesake_suffix
-from suyton.domain.nomination.outcomes_and_incidents import DRAFT_RETURNED
+from suyton.domain.nomination.outcomes.reasons import DRAFT_RETURNED
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.round.procedure import SCORES_CORRECTED, TIE_BROKEN
 from suyton.domain.rules.award_rules import SubjectKind

@@ -14,7 +14,7 @@ from suyton.domain import errors
 from suyton.domain.audit import RESTORED_NAME_FACT
 from suyton.domain.name_matching import is_same_name
 from suyton.domain.nomination.achievement_reservations import RESERVING_STAGES
-from suyton.domain.nomination.outcomes_and_incidents import Outcome, RefusalGround
+from suyton.domain.nomination.outcomes.codes import Outcome, RefusalGround
 from suyton.domain.nomination.procedure import CANCELLED_STAGES, NominationAct, NominationStage, list_audit_tags
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.procedure import Act, Step

@@ -10,7 +10,7 @@ from suyton.domain.citation_text import check_merit_length, normalize_merit
 from suyton.domain.hashing import MAX_TEMPORAL_ID_BYTES, shorten_id
 from suyton.domain.name_matching import slugify_name
 from suyton.domain.nomination.nominee_details import Particulars, check_line_length, requires_state_order
-from suyton.domain.nomination.outcomes_and_incidents import Outcome
+from suyton.domain.nomination.outcomes.codes import Outcome
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.state import Nomination, build_nomination_id
 from suyton.domain.record.achievement_periods import AchievementPeriod

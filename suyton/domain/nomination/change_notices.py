@@ -2,8 +2,8 @@
 
 from collections.abc import Iterator
 
+from suyton.domain.nomination.incidents.spelling_corrections import SPELLING_TAGS
 from suyton.domain.nomination.notices import build_notification_facts
-from suyton.domain.nomination.outcomes_and_incidents import SPELLING_TAGS
 from suyton.domain.nomination.procedure import NominationAct, list_audit_tags
 from suyton.domain.nomination.state import Nomination, build_role_scopes
 from suyton.domain.notices import Addressee, Notice, announce

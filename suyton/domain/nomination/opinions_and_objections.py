@@ -11,12 +11,8 @@ from datetime import datetime
 from suyton.domain.audit import Entry
 from suyton.domain.errors import ConsultationOpen, ListFact, OpinionRequired, ScanOfAnotherAnswer, ScanOfAnotherBody
 from suyton.domain.name_matching import is_same_name
-from suyton.domain.nomination.outcomes_and_incidents import (
-    AgencyAnswer,
-    Consultation,
-    Publication,
-    consultation_deadline,
-)
+from suyton.domain.nomination.incidents.complaints import Publication
+from suyton.domain.nomination.incidents.consultations import AgencyAnswer, Consultation, consultation_deadline
 from suyton.domain.nomination.procedure import NominationAct, NominationStage, list_audit_tags
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.rules.rulebook import AwardRule, Rulebook

@@ -3,15 +3,15 @@
 from collections.abc import Iterator
 
 from suyton.domain.case_messages import Message, NominationWithdrawn, find_chain_that_lists
-from suyton.domain.nomination import outcomes_and_incidents
 from suyton.domain.nomination.acts_from_other_cases import PLACING_ACTS, ListAct
+from suyton.domain.nomination.outcomes.reasons import NO_LONGER_THERE
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.state import Nomination
 
 
 def build_withdrawal(nomination: Nomination, list_chain: str, occasion: str) -> Message:
     """Build the message that tells a list to leave a nomination out; ``occasion`` makes its key unique."""
-    reason = nomination.reason or outcomes_and_incidents.NO_LONGER_THERE
+    reason = nomination.reason or NO_LONGER_THERE
     key = f"{nomination.chain}:{occasion}"
     return Message(nomination.chain, list_chain, NominationWithdrawn(nomination.id, reason, key, is_stored=True))
 

@@ -7,7 +7,7 @@ from datetime import date, datetime
 from suyton.domain import errors
 from suyton.domain.audit import Entry
 from suyton.domain.nomination.acts_from_other_cases import build_appraisal_publication, find_dossier_lateness
-from suyton.domain.nomination.outcomes_and_incidents import Outcome
+from suyton.domain.nomination.outcomes.codes import Outcome
 from suyton.domain.nomination.procedure import NominationAct, NominationStage, list_audit_tags
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.rules.award_rules import Measure, Station, is_subject_within_unit

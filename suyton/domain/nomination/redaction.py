@@ -12,7 +12,8 @@ from suyton.domain.audit import UNMET_CONDITIONS_FACT, SealedEntry
 from suyton.domain.nomination.appraisal import VERDICT_FACTS
 from suyton.domain.nomination.field_annotations import ReadBy, reset_undisclosed_fields
 from suyton.domain.nomination.history.dossier_versions import REWORDING_FACTS
-from suyton.domain.nomination.outcomes_and_incidents import HoldCause, Outcome
+from suyton.domain.nomination.incidents.holds import HoldCause
+from suyton.domain.nomination.outcomes.codes import Outcome
 from suyton.domain.nomination.procedure import PROCEDURE, NominationStage
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.record.record import RecordedHold

@@ -11,7 +11,7 @@ from enum import StrEnum
 
 from suyton.domain.audit import Entry
 from suyton.domain.nomination.candidature import get_stated_period
-from suyton.domain.nomination.outcomes_and_incidents import AgencyAnswer, get_consultation_limit
+from suyton.domain.nomination.incidents.consultations import AgencyAnswer, get_consultation_limit
 from suyton.domain.nomination.procedure import CONTESTABLE_STAGES, NominationStage
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.nomination.time_limits import (

@@ -13,7 +13,7 @@ from suyton.domain.ballot.paper_count import find_paper_count
 from suyton.domain.ballot.ties import OPEN_TIE_RESULTS
 from suyton.domain.decision.draft_review import DraftReview
 from suyton.domain.decision.state import DecisionKind
-from suyton.domain.nomination.outcomes_and_incidents import Outcome
+from suyton.domain.nomination.outcomes.codes import Outcome
 from suyton.domain.nomination.procedure import NominationAct, NominationStage, list_audit_tags
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.record.record import Answer, Finding

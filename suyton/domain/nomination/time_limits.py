@@ -8,7 +8,7 @@ resumes with the working days that were left.
 from dataclasses import dataclass, replace
 from datetime import datetime
 
-from suyton.domain.nomination.outcomes_and_incidents import get_consultation_limit
+from suyton.domain.nomination.incidents.consultations import get_consultation_limit
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.state import Clock, Nomination
 from suyton.domain.roles_and_permissions import Role

@@ -6,8 +6,9 @@ from dataclasses import replace
 from suyton.domain import errors
 from suyton.domain.nomination.dossier import ACTS_ADDING_PAPERS, merge_dossier_papers
 from suyton.domain.nomination.field_annotations import reset_undisclosed_fields
+from suyton.domain.nomination.incidents.holds import HoldCause
 from suyton.domain.nomination.next_stage import find_stage_after_resubmission, get_next_route_stage
-from suyton.domain.nomination.outcomes_and_incidents import HoldCause, Outcome
+from suyton.domain.nomination.outcomes.codes import Outcome
 from suyton.domain.nomination.procedure import (
     ACTS_LEAVING_AGENDA,
     CANCELLED_STAGES,

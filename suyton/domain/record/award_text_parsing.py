@@ -214,9 +214,8 @@ class AwardReader:
             reading = self._read_by_body(award_family, body_names)
             if isinstance(reading, NotUnderstood) and self._is_clearly_from_other_body(body_names):
                 return Guessed(text)
-            has_motto = award_family == "medal" and match_start(
-                "vì", body_names[0]
-            )  # “Vì sức khỏe nhân dân” is a ministry's
+            # “Vì sức khỏe nhân dân” is a ministry's.
+            has_motto = award_family == "medal" and match_start("vì", body_names[0])
             if has_motto and isinstance(reading, Guessed) and not find_all(self._own_province_pattern, body_names[0]):
                 return Guessed(text)
         else:

@@ -107,9 +107,8 @@ def is_same_award(honour: Honour, other_honour: Honour) -> bool:
 
     achievement_ids = {honour.achievement_id, other_honour.achievement_id} - {""}
     do_achievements_differ = len(achievement_ids) > 1
-    is_imported = bool(
-        honour.imported_from or other_honour.imported_from
-    )  # a list seldom says for what an award was given
+    # A list seldom says for what an award was given.
+    is_imported = bool(honour.imported_from or other_honour.imported_from)
     return (
         has_same_name
         and honour.year == other_honour.year

@@ -7,9 +7,21 @@ from suyton.domain.ballot import ties
 from suyton.domain.ballot.ballot import LineResult, Tally
 from suyton.domain.ballot.paper_count import PaperCount, build_paper_count_facts, find_paper_count
 from suyton.domain.case_messages import ListChange, Signals
-from suyton.domain.nomination import outcomes_and_incidents
 from suyton.domain.nomination.acts_from_other_cases import AddressedAct, ListAct
-from suyton.domain.nomination.outcomes_and_incidents import Outcome
+from suyton.domain.nomination.outcomes.codes import Outcome
+from suyton.domain.nomination.outcomes.reasons import (
+    CALLED_OFF,
+    HELD_AT_REPORT,
+    LEAD_LOST,
+    NOT_TOP_SCORER,
+    ROUND_CLOSED_WITHOUT_IT,
+    TIE_LOST_IN_BALLOT,
+    TIE_LOST_ON_SCORES,
+    UNCOUNTED,
+    choose_void_ballot_outcome,
+    format_reason_for_losing_vote,
+    format_votes,
+)
 from suyton.domain.nomination.procedure import NominationAct, NominationStage, is_allowed_at
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.round.procedure import RoundAct, RoundStage
@@ -26,8 +38,8 @@ _ACT_BY_VOTE_RESULT = {
     LineResult.TIE_LOST: (NominationAct.NOT_ACCLAIM, Outcome.BLOC_TIE_LOST),
 }
 _REASON_BY_LOST_TIE = {
-    ResultCause.SCORES: outcomes_and_incidents.TIE_LOST_ON_SCORES,
-    ResultCause.SECOND_BALLOT: outcomes_and_incidents.TIE_LOST_IN_BALLOT,
+    ResultCause.SCORES: TIE_LOST_ON_SCORES,
+    ResultCause.SECOND_BALLOT: TIE_LOST_IN_BALLOT,
 }
 _COUNTING_ACTS = {
     *(RoundAct.RECORD_COUNT, RoundAct.RECORD_TIE, RoundAct.BREAK_TIE),
@@ -103,7 +115,7 @@ def list_acts_on_ballot_opening(round_: BlocRound, nominations: Sequence[Nominat
         elif case.id in round_.excluded:
             yield (
                 case.id,
-                _build_not_endorsed_act(round_, outcomes_and_incidents.NOT_TOP_SCORER, Outcome.NOT_TOP_SCORER),
+                _build_not_endorsed_act(round_, NOT_TOP_SCORER, Outcome.NOT_TOP_SCORER),
             )
 
 
@@ -123,7 +135,7 @@ def _list_acts_of_minutes(round_: BlocRound, paper_count: PaperCount, case: Nomi
     if not is_first_ballot:
         return
     if case.id in round_.excluded and case.stage is NominationStage.IN_BLOC and not is_put_on_ballot:
-        yield _build_not_endorsed_act(round_, outcomes_and_incidents.NOT_TOP_SCORER, Outcome.NOT_TOP_SCORER)
+        yield _build_not_endorsed_act(round_, NOT_TOP_SCORER, Outcome.NOT_TOP_SCORER)
     elif case.id in paper_count.not_voted_on and (is_put_on_ballot or case.stage in _STAGES_WITHOUT_RESULT):
         yield _build_not_endorsed_act(round_, paper_count.reason, Outcome.NOT_ACCLAIMED)
 
@@ -176,10 +188,10 @@ def list_acts_on_count(round_: BlocRound, tally: Tally) -> Iterator[AddressedAct
         if candidate_tally.nomination_id in void_acts_by_id:
             continue
         act, outcome = _ACT_BY_VOTE_RESULT[candidate_tally.result]
-        reason = outcomes_and_incidents.format_reason_for_losing_vote(candidate_tally, tally)
+        reason = format_reason_for_losing_vote(candidate_tally, tally)
         if cause := lost_tie_causes_by_tally.get(candidate_tally):
             outcome = Outcome.BLOC_TIE_LOST
-            reason = outcomes_and_incidents.format_votes(_REASON_BY_LOST_TIE[cause], candidate_tally, tally)
+            reason = format_votes(_REASON_BY_LOST_TIE[cause], candidate_tally, tally)
         details = {"yes": str(candidate_tally.yes), "needed": str(candidate_tally.needed)}
         details |= build_paper_count_facts(round_.paper_counts, candidate_tally.ballot_id or tally.ballot_id)
         yield candidate_tally.nomination_id, _build_nomination_act(round_, act, reason, outcome, details)
@@ -194,9 +206,7 @@ def _list_acts_on_void_revote(round_: BlocRound) -> Iterator[AddressedAct]:
         return  # the bloc has reported its result without repeating the ballot
 
     act = NominationAct.TAKE_OFF_SLATE if second_ballot.is_fresh else NominationAct.NOTE_TIE
-    list_act = _build_nomination_act(
-        round_, act, second_ballot.void, outcomes_and_incidents.choose_void_ballot_outcome(second_ballot.void)
-    )
+    list_act = _build_nomination_act(round_, act, second_ballot.void, choose_void_ballot_outcome(second_ballot.void))
     for candidate in second_ballot.slate:
         yield candidate.nomination_id, list_act
 
@@ -206,13 +216,11 @@ def list_acts_on_failed_count(round_: BlocRound) -> Iterator[AddressedAct]:
     act = NominationAct.TAKE_OFF_SLATE
     outcome = Outcome.BALLOT_UNCOUNTED
     for candidate in round_.slate:
-        yield candidate.nomination_id, _build_nomination_act(round_, act, outcomes_and_incidents.UNCOUNTED, outcome)
+        yield candidate.nomination_id, _build_nomination_act(round_, act, UNCOUNTED, outcome)
 
 
 def build_called_off_act(round_: BlocRound) -> ListAct:
-    return _build_nomination_act(
-        round_, NominationAct.TAKE_OFF_SLATE, outcomes_and_incidents.CALLED_OFF, Outcome.BALLOT_CALLED_OFF
-    )
+    return _build_nomination_act(round_, NominationAct.TAKE_OFF_SLATE, CALLED_OFF, Outcome.BALLOT_CALLED_OFF)
 
 
 def list_acts_on_report(round_: BlocRound, nominations: Sequence[Nomination]) -> Iterator[AddressedAct]:
@@ -233,10 +241,10 @@ def list_acts_on_report(round_: BlocRound, nominations: Sequence[Nomination]) ->
         elif case.is_held:
             yield (
                 case.id,
-                _build_not_endorsed_act(round_, outcomes_and_incidents.HELD_AT_REPORT, Outcome.HELD_AT_REPORT),
+                _build_not_endorsed_act(round_, HELD_AT_REPORT, Outcome.HELD_AT_REPORT),
             )
         else:  # nobody put it on a slate in time
-            reason = outcomes_and_incidents.ROUND_CLOSED_WITHOUT_IT
+            reason = ROUND_CLOSED_WITHOUT_IT
             yield case.id, _build_not_endorsed_act(round_, reason, Outcome.NOT_ACCLAIMED)
 
 
@@ -255,9 +263,9 @@ def _list_acts_on_displacement(before: BlocRound, round_: BlocRound) -> Iterator
         if withdrawal in before.withdrawn:
             continue
         candidate = withdrawal.candidate
-        act = _build_nomination_act(round_, NominationAct.LOSE_PLACE, outcomes_and_incidents.LEAD_LOST)
+        act = _build_nomination_act(round_, NominationAct.LOSE_PLACE, LEAD_LOST)
         if is_first_ballot and candidate in round_.slate:
-            act = _build_not_endorsed_act(round_, outcomes_and_incidents.NOT_TOP_SCORER, Outcome.NOT_TOP_SCORER)
+            act = _build_not_endorsed_act(round_, NOT_TOP_SCORER, Outcome.NOT_TOP_SCORER)
         yield candidate.nomination_id, act
 
 

@@ -10,7 +10,7 @@ from suyton.domain.ballot.ballot import Candidate, LineResult, Tally, TallyLine
 from suyton.domain.ballot.paper_count import PaperCount
 from suyton.domain.ballot.ties import TieSettledByScores, list_ties_settled_by_scores
 from suyton.domain.nomination.acts_from_other_cases import build_ballot_candidate
-from suyton.domain.nomination.outcomes_and_incidents import Outcome
+from suyton.domain.nomination.outcomes.codes import Outcome
 from suyton.domain.nomination.procedure import STAGES_PAST_APPRAISAL, NominationAct, NominationStage, is_allowed_at
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.nomination.time_limits import start_stage_clock

@@ -8,7 +8,7 @@ from datetime import date, datetime
 from suyton.domain.ballot.ballot import Candidate, Withdrawal
 from suyton.domain.errors import NotAuthorised, ScoresSettled
 from suyton.domain.nomination.acts_from_other_cases import build_ballot_candidate
-from suyton.domain.nomination.outcomes_and_incidents import Outcome
+from suyton.domain.nomination.outcomes.codes import Outcome
 from suyton.domain.nomination.procedure import GRANTED_STAGES, NominationStage
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.nomination.time_limits import start_stage_clock

@@ -8,7 +8,7 @@ from suyton.domain.ballot.ballot import AwardBallotRule, Ballot, Tally
 from suyton.domain.ballot.paper_count import build_paper_count_facts, find_paper_count
 from suyton.domain.ballot.ties import TieSettledByScores, list_ties_settled_by_scores
 from suyton.domain.ballot.vote_progress import BallotCount, BoxStatus, leave_out_candidates
-from suyton.domain.nomination import outcomes_and_incidents
+from suyton.domain.nomination.outcomes.reasons import UNCOUNTED, format_quorum_missed_reason
 from suyton.domain.procedure import Act, Step, build_case_step
 from suyton.domain.roles_and_permissions import SYSTEM_ACTOR
 from suyton.domain.round.ballot import build_bloc_ballot, rank_candidates_by_score
@@ -41,8 +41,8 @@ def build_count(round_: BlocRound, rulebook: Rulebook, at: datetime) -> BallotCo
 def build_result_act(round_: BlocRound, tally: Tally | None, at: datetime) -> Act:
     """Build the act that records a vote's result. Without a tally the papers could not be decrypted."""
     if tally is None:
-        return Act(f"{round_.ballot_id}:uncounted", SYSTEM_ACTOR, at, outcomes_and_incidents.UNCOUNTED)
-    reason = "" if tally.quorum_met else outcomes_and_incidents.format_quorum_missed_reason(tally)
+        return Act(f"{round_.ballot_id}:uncounted", SYSTEM_ACTOR, at, UNCOUNTED)
+    reason = "" if tally.quorum_met else format_quorum_missed_reason(tally)
     return Act(f"{tally.ballot_id}:count", SYSTEM_ACTOR, at, reason)
 
 

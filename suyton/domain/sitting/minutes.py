@@ -251,9 +251,8 @@ def _build_vote_figures(
         valid_paper_count = answer_count - opinion_count
 
     returned_paper_count = valid_paper_count + spoilt_paper_count
-    issued_paper_count = max(
-        issued_paper_count, returned_paper_count
-    )  # some voters of a first ballot may have left before the second
+    # Some voters of a first ballot may have left before the second.
+    issued_paper_count = max(issued_paper_count, returned_paper_count)
     return LineMinutes(
         nomination_id=candidate_tally.nomination_id,
         name=candidate_tally.unit_name,

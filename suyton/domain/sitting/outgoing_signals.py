@@ -8,9 +8,16 @@ from suyton.domain.ballot.ballot import Candidate, LineResult, Tally
 from suyton.domain.ballot.paper_count import build_paper_count_facts
 from suyton.domain.ballot.ties import SecondBallot
 from suyton.domain.case_messages import ListChange, Signals
-from suyton.domain.nomination import outcomes_and_incidents
 from suyton.domain.nomination.acts_from_other_cases import AddressedAct, ListAct
-from suyton.domain.nomination.outcomes_and_incidents import Outcome
+from suyton.domain.nomination.outcomes.codes import Outcome
+from suyton.domain.nomination.outcomes.reasons import (
+    LISTED_BY_MISTAKE,
+    choose_void_ballot_outcome,
+    format_quorum_missed_reason,
+    format_reason_for_losing_vote,
+    format_sitting_cancelled,
+    format_sitting_postponed,
+)
 from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.sitting.procedure import SittingAct, SittingStage
 from suyton.domain.sitting.state import Aside, SetAside, Sitting
@@ -78,7 +85,7 @@ def list_acts_on_listing(sitting: Sitting, nomination_ids: Iterable[str]) -> Ite
 def list_acts_on_undone_listing(sitting: Sitting, nomination_ids: Iterable[str]) -> Iterator[AddressedAct]:
     """Yield the acts that release nominations listed by mistake."""
     act = replace(
-        _build_nomination_act(sitting, NominationAct.TAKE_OFF_AGENDA, outcomes_and_incidents.LISTED_BY_MISTAKE),
+        _build_nomination_act(sitting, NominationAct.TAKE_OFF_AGENDA, LISTED_BY_MISTAKE),
         is_undo=True,
     )
     return (_address_act_to_nomination(sitting, nomination_id, act) for nomination_id in nomination_ids)
@@ -93,7 +100,7 @@ def list_acts_on_count(sitting: Sitting, tally: Tally) -> Iterator[AddressedAct]
 
     for candidate_tally in ties.list_open_ties(tally) or tally.lines:
         act, outcome = _ACT_BY_VOTE_RESULT[candidate_tally.result]
-        reason = outcomes_and_incidents.format_reason_for_losing_vote(candidate_tally, tally)
+        reason = format_reason_for_losing_vote(candidate_tally, tally)
         details = {
             "yes": str(candidate_tally.yes),
             "needed": str(candidate_tally.needed),
@@ -107,14 +114,14 @@ def list_acts_on_count(sitting: Sitting, tally: Tally) -> Iterator[AddressedAct]
 
 def _list_acts_on_void_revote(sitting: Sitting, second_ballot: SecondBallot) -> Iterator[AddressedAct]:
     """Yield a message for each nomination of a void second ballot, which says that it is still tied."""
-    outcome = outcomes_and_incidents.choose_void_ballot_outcome(second_ballot.void)
+    outcome = choose_void_ballot_outcome(second_ballot.void)
     list_act = _build_nomination_act(sitting, NominationAct.NOTE_TIE, second_ballot.void, outcome)
     for item in second_ballot.slate:
         yield item.nomination_id, replace(list_act, key=f"{list_act.key}:{second_ballot.number}")
 
 
 def list_acts_on_postponement(sitting: Sitting, reason: str) -> Iterator[AddressedAct]:
-    reason = outcomes_and_incidents.format_sitting_postponed(reason)
+    reason = format_sitting_postponed(reason)
     outcome = Outcome.SITTING_PUT_OFF
     details = {"meets_at": sitting.meets_at.isoformat()}
     list_act = _build_nomination_act(sitting, NominationAct.NOTE_PUT_OFF, reason, outcome, details)
@@ -123,7 +130,7 @@ def list_acts_on_postponement(sitting: Sitting, reason: str) -> Iterator[Address
 
 
 def list_acts_on_missed_quorum(sitting: Sitting, tally: Tally) -> Iterator[AddressedAct]:
-    reason = outcomes_and_incidents.format_quorum_missed_reason(tally)
+    reason = format_quorum_missed_reason(tally)
     outcome = Outcome.BALLOT_WITHOUT_QUORUM
     list_act = _build_nomination_act(sitting, NominationAct.NOTE_PUT_OFF, reason, outcome)
     return _address_to_all_items(sitting, replace(list_act, key=f"{list_act.key}:{sitting.times_postponed}"))
@@ -143,7 +150,7 @@ def list_acts_on_set_aside(sitting: Sitting, removals: Iterable[SetAside]) -> It
 
 def list_acts_on_cancellation(sitting: Sitting, reason: str) -> Iterator[AddressedAct]:
     """Yield the acts that make the nominations of a cancelled sitting await another."""
-    reason = outcomes_and_incidents.format_sitting_cancelled(reason)
+    reason = format_sitting_cancelled(reason)
     return _address_to_all_items(sitting, _build_nomination_act(sitting, NominationAct.TAKE_OFF_AGENDA, reason))
 
 

@@ -14,7 +14,7 @@ from suyton.domain.ballot.ballot import Ballot, Tally
 from suyton.domain.ballot.paper_count import find_paper_count
 from suyton.domain.ballot.ties import SecondBallot
 from suyton.domain.ballot.vote_progress import BallotCount, BoxStatus, leave_out_candidates
-from suyton.domain.nomination import outcomes_and_incidents
+from suyton.domain.nomination.outcomes.reasons import UNCOUNTED, format_quorum_missed_reason
 from suyton.domain.procedure import Act, Permit, Step, build_case_step
 from suyton.domain.roles_and_permissions import SYSTEM_ACTOR
 from suyton.domain.rules.rulebook import Rulebook
@@ -102,10 +102,10 @@ def list_items_to_postpone(
 ) -> Iterator[tuple[list[str], str, str]]:
     """Yield the items that could not be decrypted or missed their quorum, as nomination ids, act key and reason."""
     if unreadable_ids := [nomination_id for nomination_id, tally in tallies_by_nomination_id.items() if tally is None]:
-        yield unreadable_ids, f"{sitting.chain}:unopened", outcomes_and_incidents.UNCOUNTED
+        yield unreadable_ids, f"{sitting.chain}:unopened", UNCOUNTED
     for nomination_id, tally in tallies_by_nomination_id.items():
         if tally is not None and not tally.quorum_met:
-            yield [nomination_id], tally.ballot_id, outcomes_and_incidents.format_quorum_missed_reason(tally)
+            yield [nomination_id], tally.ballot_id, format_quorum_missed_reason(tally)
 
 
 def merge_counted_items(sitting: Sitting, tallies_by_nomination_id: ItemTallies, rulebook: Rulebook) -> Tally:
@@ -120,8 +120,8 @@ def merge_counted_items(sitting: Sitting, tallies_by_nomination_id: ItemTallies,
 def build_result_act(sitting: Sitting, tally: Tally | None, at: datetime) -> Act:
     """Build the act that records a vote's result. Without a tally the papers could not be decrypted."""
     if tally is None:
-        return Act(f"{sitting.ballot_id}:uncounted", SYSTEM_ACTOR, at, outcomes_and_incidents.UNCOUNTED)
-    reason = outcomes_and_incidents.format_quorum_missed_reason(tally) if _must_vote_again(sitting, tally) else ""
+        return Act(f"{sitting.ballot_id}:uncounted", SYSTEM_ACTOR, at, UNCOUNTED)
+    reason = format_quorum_missed_reason(tally) if _must_vote_again(sitting, tally) else ""
     return Act(f"{tally.ballot_id}:count", SYSTEM_ACTOR, at, reason)
 
 

@@ -316,9 +316,8 @@ def _guess_unmapped_columns(
         ):
             known_fields[column] = guessed_fields[column] = neighbour_fields[0]
 
-    if (
-        INITIATIVE not in fields_by_column.values()
-    ):  # Without initiatives, “Cấp công nhận” (level) names the awarding body.
+    # Without initiatives, “Cấp công nhận” (level) names the awarding body.
+    if INITIATIVE not in fields_by_column.values():
         guessed_fields |= {column: BODY for column, field_id in fields_by_column.items() if field_id == "scope"}
     return guessed_fields
 

@@ -112,9 +112,8 @@ class _PeoplePlanner:
         self._central_roles_at_scope: dict[str, str] = {}
         for role_at_scope in roles_at_scope:
             if role_at_scope.role not in UNIT_LEVEL_ROLES:
-                self._central_roles_at_scope.setdefault(
-                    role_at_scope.role, str(role_at_scope)
-                )  # the standing body is before the units
+                # The standing body is before the units.
+                self._central_roles_at_scope.setdefault(role_at_scope.role, str(role_at_scope))
 
     def add_row(self, row: SpreadsheetEntry) -> None:
         """Plan the account or appointment that the row asks for, or record that it is invalid or changes nothing."""

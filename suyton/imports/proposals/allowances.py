@@ -6,7 +6,7 @@ from itertools import chain
 
 from suyton.domain.errors import DomainError
 from suyton.domain.nomination.allowance_use import AllowanceUse, check_within_allowances
-from suyton.domain.nomination.outcomes_and_incidents import AllowanceReason
+from suyton.domain.nomination.incidents.waivers import AllowanceReason
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.rules.allowance import IfExceeded
 from suyton.imports.context import ImportContext

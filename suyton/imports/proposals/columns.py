@@ -518,9 +518,8 @@ class _ProposalRefiner:
     def _normalise_collective_row(
         self, texts_by_field: dict[str, str], rule: AwardRule | None, subject_kind: str
     ) -> None:
-        texts_by_field["address"] = texts_by_field["address"] or texts_by_field.get(
-            "post", ""
-        )  # “Chức vụ, đơn vị công tác”
+        # As in “Chức vụ, đơn vị công tác”.
+        texts_by_field["address"] = texts_by_field["address"] or texts_by_field.get("post", "")
         for field_id in ("occupation", "post", "honorific", "birth", "staff_number"):
             texts_by_field.pop(field_id, None)
         is_for_people = rule and rule.id == "advanced_worker" and subject_kind == SubjectKind.COLLECTIVE

@@ -27,7 +27,7 @@ from suyton.domain.decision.drafting import (
     sort_by_subject_kind,
 )
 from suyton.domain.decision.grant_references import sync_change_with_grant
-from suyton.domain.decision.issuing import LOOKUP_CODE_ALPHABET, LOOKUP_CODE_LENGTH
+from suyton.domain.decision.issuing.lookup_codes import LOOKUP_CODE_ALPHABET, LOOKUP_CODE_LENGTH
 from suyton.domain.decision.requests import NamedCases, check_draft_nominations
 from suyton.domain.decision.signers import check_not_drafted_by_signer, check_signer_has_authority, get_current_signer
 from suyton.domain.decision.state import Decision

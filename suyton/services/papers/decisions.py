@@ -11,13 +11,11 @@ from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.adapters.persistence.queries.visibility import Visibility
 from suyton.domain.decision.corrections import apply_later_decisions
 from suyton.domain.decision.grant_references import sync_change_with_grant
-from suyton.domain.decision.issuing import (
-    check_may_print_certificates,
+from suyton.domain.decision.issuing.certificate_printing import check_may_print_certificates, may_print_certificates
+from suyton.domain.decision.issuing.paper import get_decision_date, get_signing_date
+from suyton.domain.decision.issuing.prizes import (
     deduct_other_title_prizes,
-    get_decision_date,
-    get_signing_date,
     has_same_prizes,
-    may_print_certificates,
     with_calculated_prizes,
     with_recipients,
 )

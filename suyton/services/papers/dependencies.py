@@ -15,7 +15,7 @@ from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.adapters.persistence.decisions.hand_signed_entry import PaperEntries
 from suyton.adapters.persistence.queries.visibility import Visibility
 from suyton.adapters.persistence.records.subject_records import SqlSubjectRecords
-from suyton.domain.decision.issuing import build_verification_url
+from suyton.domain.decision.issuing.lookup_codes import build_verification_url
 from suyton.domain.decision.state import Decision, Recipient
 from suyton.domain.documents import DocumentKind, DocumentReference
 from suyton.domain.errors import DocumentUnavailable

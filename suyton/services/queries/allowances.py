@@ -6,7 +6,7 @@ from dataclasses import dataclass, replace
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.queries.visibility import Visibility
 from suyton.domain.nomination.allowance_use import AllowanceUse, is_excess_justified, is_excess_refused
-from suyton.domain.nomination.outcomes_and_incidents import AllowanceReason
+from suyton.domain.nomination.incidents.waivers import AllowanceReason
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.rules.allowance import Allowance, AllowanceScope

@@ -8,7 +8,8 @@ from suyton.adapters.persistence.database import Database
 from suyton.domain.nomination.candidature import allows_new_attempt, build_adjacent_attempt_ids
 from suyton.domain.nomination.duplicate_dossiers import PossibleCopy
 from suyton.domain.nomination.history.dossier_versions import sort_dossier_versions
-from suyton.domain.nomination.outcomes_and_incidents import AgencyAnswer, Outcome
+from suyton.domain.nomination.incidents.consultations import AgencyAnswer
+from suyton.domain.nomination.outcomes.codes import Outcome
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.nomination.status_explanation import explain_blockers

@@ -10,7 +10,7 @@ from suyton.adapters.persistence.decisions.queries import DecisionFilter
 from suyton.adapters.persistence.paging import iterate_all_items
 from suyton.adapters.persistence.queries.nomination_filters import NominationFilter
 from suyton.adapters.rules.retention import load_retention_periods
-from suyton.domain.decision.issuing import get_decision_date
+from suyton.domain.decision.issuing.paper import get_decision_date
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.state import Decision
 from suyton.domain.nomination.procedure import ONCE_GRANTED_STAGES

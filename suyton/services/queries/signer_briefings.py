@@ -10,7 +10,7 @@ from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.adapters.persistence.database import Database
 from suyton.domain.audit import Entry
 from suyton.domain.ballot.ballot import Candidate
-from suyton.domain.decision.issuing import with_recipients
+from suyton.domain.decision.issuing.prizes import with_recipients
 from suyton.domain.decision.procedure import STAGES_BEFORE_ISSUE, DecisionStage
 from suyton.domain.decision.recipient_names import rename_recipients
 from suyton.domain.decision.signer_briefing import (

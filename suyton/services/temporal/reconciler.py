@@ -97,9 +97,8 @@ class Reconciler(PeriodicTask):
         previous_open_count = self._open_case_count
         self._open_case_count = await run_in_threadpool(self._database.progress.count_open_cases)
         running_workflows = await self._client.count_workflows(RUNNING_CASES, rpc_timeout=RPC_LIMIT)
-        return running_workflows.count < min(
-            previous_open_count, self._open_case_count
-        )  # Temporal counts a new run only after a moment
+        # Temporal counts a new run only after a moment.
+        return running_workflows.count < min(previous_open_count, self._open_case_count)
 
     async def _restore_schedules(self) -> None:
         """Register the schedules if one is missing, and with them the search attributes, which new runs need."""

@@ -9,7 +9,7 @@ from suyton.adapters.toml_reader import DataFileFault
 from suyton.domain import errors
 from suyton.domain.award_check.duplicate_awards import Progress, Repeat, Repeated
 from suyton.domain.consistency.duplicate_awards_and_prizes import verify_awarded_once
-from suyton.domain.decision.issuing import calculate_prize
+from suyton.domain.decision.issuing.prizes import calculate_prize
 from suyton.domain.nomination.nominee_details import Particulars
 from suyton.domain.record.eligibility import judge_eligibility
 from suyton.domain.record.record import Attestation, Claim, Discipline, Honour, SubjectRecord

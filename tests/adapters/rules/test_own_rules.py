@@ -14,7 +14,7 @@ from suyton.adapters.rules.province_rules import (
     list_awards_for_rule,
     list_valid_routes,
 )
-from suyton.domain.decision.issuing import calculate_prize
+from suyton.domain.decision.issuing.prizes import calculate_prize
 from suyton.domain.errors import (
     AwardUnknown,
     RequiredRuleMissing,

@@ -13,7 +13,7 @@ from suyton.adapters.persistence.cases import writer
 from suyton.domain.ballot.paper_count import PaperVotes
 from suyton.domain.decision.requests import AnnulEntry, ClearDraft, CorrectEntry, IssueOnPaper, SendBack
 from suyton.domain.nomination import requests
-from suyton.domain.nomination.outcomes_and_incidents import HoldCause, HoldConclusion
+from suyton.domain.nomination.incidents.holds import HoldCause, HoldConclusion
 from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.nomination.receipt_date import Beginning
 from suyton.domain.rules.award_rules import Station

@@ -4,7 +4,7 @@ import pytest
 
 from suyton.domain.nomination import requests as of_nomination
 from suyton.domain.nomination.acts_from_other_cases import record_agency_silence
-from suyton.domain.nomination.outcomes_and_incidents import HoldCause, HoldConclusion
+from suyton.domain.nomination.incidents.holds import HoldCause, HoldConclusion
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.roles_and_permissions import SYSTEM_ACTOR, Role

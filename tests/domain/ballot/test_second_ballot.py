@@ -13,7 +13,7 @@ from suyton.domain import errors
 from suyton.domain.ballot import ties
 from suyton.domain.ballot.ballot import Tally
 from suyton.domain.ballot.ties import SecondBallot
-from suyton.domain.nomination import outcomes_and_incidents
+from suyton.domain.nomination.outcomes.reasons import UNCOUNTED
 from suyton.domain.procedure import Step
 from suyton.domain.roles_and_permissions import SYSTEM_ACTOR, Role
 from suyton.domain.round import outgoing_signals
@@ -241,9 +241,7 @@ def test_a_second_ballot_without_its_quorum_is_held_again_and_decides_nothing():
 
 
 def test_a_second_ballot_that_cannot_be_opened_is_held_again_too():
-    void = void_undecryptable_ballot(
-        hold_second_ballot(build_tied_round()), build_act(SYSTEM_ACTOR, outcomes_and_incidents.UNCOUNTED)
-    )
+    void = void_undecryptable_ballot(hold_second_ballot(build_tied_round()), build_act(SYSTEM_ACTOR, UNCOUNTED))
     assert (void.state.stage, void.entry.tag) == (RoundStage.TIED, "bloc:ballot:uncounted")
     (signal, _) = outgoing_signals.list_acts_on_count(void.state, count_first_ballot(build_tie_rule(times=1)))
     assert signal[1].outcome == "ballot_uncounted"

@@ -4,7 +4,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from suyton.domain.decision.issuing import (
+from suyton.domain.decision.issuing.lookup_codes import (
     LOOKUP_CODE_ALPHABET,
     LOOKUP_CODE_LENGTH,
     build_verification_url,

@@ -6,7 +6,7 @@
 from collections.abc import Sequence
 from dataclasses import replace
 
-from suyton.domain.decision.issuing import PaperStanding, build_public_decision_status
+from suyton.domain.decision.issuing.public_status import PaperStanding, build_public_decision_status
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.state import Decision, DecisionKind
 from tests.domain.decision.issued_decisions import FIRST, ISSUED, SECOND, build_changing_decision

@@ -5,7 +5,7 @@ from datetime import UTC, datetime
 
 import pytest
 
-from suyton.domain.decision.issuing import check_may_print_certificates, may_print_certificates
+from suyton.domain.decision.issuing.certificate_printing import check_may_print_certificates, may_print_certificates
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.state import build_role_scopes
 from suyton.domain.errors import NotAuthorised

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from suyton.domain.decision.issuing import with_paper_signer_and_capacity
+from suyton.domain.decision.issuing.signing_capacity import with_paper_signer_and_capacity
 from suyton.domain.decision.signers import get_signer_on_date
 from suyton.domain.decision.signing_assignments import grant_signing_authority, revoke_assignment
 from suyton.domain.errors import DeadlineInPast, NoLiveAssignment, NotAuthorised, WrongStage

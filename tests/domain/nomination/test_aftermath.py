@@ -7,7 +7,7 @@ import pytest
 
 from suyton.domain.errors import DayAhead, ReasonMissing, StepNotNeeded, WrongStage
 from suyton.domain.nomination.acts_from_other_cases import ListAct
-from suyton.domain.nomination.outcomes_and_incidents import CancellationGround, Outcome, RefusalGround
+from suyton.domain.nomination.outcomes.codes import CancellationGround, Outcome, RefusalGround
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.requests import AnswerComplaint, Complain, RecordRecovery, RecordUnitDecision, Refuse
 from suyton.domain.nomination.signalled_acts import record_act_from_other_case

@@ -17,7 +17,7 @@ from suyton.domain.nomination.appraisal import (
     judge_nomination_eligibility,
     list_decisive_findings,
 )
-from suyton.domain.nomination.outcomes_and_incidents import Outcome, RefusalGround
+from suyton.domain.nomination.outcomes.codes import Outcome, RefusalGround
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.record.record import Answer, Honour, Initiative, Rating, RatingLevel, SubjectRecord
 from suyton.domain.rules.award_rules import CommendationKind, Measure

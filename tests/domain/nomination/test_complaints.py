@@ -8,7 +8,8 @@ from suyton.domain.errors import NotAuthorised, WrongStage
 from suyton.domain.nomination import requests as of_nomination
 from suyton.domain.nomination.acts_from_other_cases import ListAct
 from suyton.domain.nomination.candidature import is_ready_for_new_attempt
-from suyton.domain.nomination.outcomes_and_incidents import HoldCause, HoldConclusion, RefusalGround
+from suyton.domain.nomination.incidents.holds import HoldCause, HoldConclusion
+from suyton.domain.nomination.outcomes.codes import RefusalGround
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.signalled_acts import record_act_from_other_case
 from suyton.domain.nomination.state import Nomination

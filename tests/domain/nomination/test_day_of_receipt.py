@@ -4,7 +4,7 @@ from dataclasses import replace
 from datetime import timedelta
 
 from suyton.domain.nomination.acts_from_other_cases import record_dossier_arrival
-from suyton.domain.nomination.outcomes_and_incidents import HoldCause, HoldConclusion
+from suyton.domain.nomination.incidents.holds import HoldCause, HoldConclusion
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.receipt_date import Beginning, read_original_rules_and_arrival, with_rulebook
 from suyton.domain.nomination.requests import CloseHold, OpenHold, SetDayOfReceipt

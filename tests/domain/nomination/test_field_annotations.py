@@ -8,7 +8,7 @@ from suyton.domain.audit import UNMET_CONDITIONS_FACT, Entry, SealedEntry
 from suyton.domain.nomination import requests as of_nomination
 from suyton.domain.nomination.field_annotations import Past, ReadBy, map_field_disclosures, reset_undisclosed_fields
 from suyton.domain.nomination.history.as_of import rewind_nomination
-from suyton.domain.nomination.outcomes_and_incidents import HoldCause, HoldConclusion
+from suyton.domain.nomination.incidents.holds import HoldCause, HoldConclusion
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.redaction import (
     redact_entry_for_other_units,

@@ -9,8 +9,10 @@ from suyton.domain.decision import outgoing_signals as decision_signals
 from suyton.domain.decision.drafting import build_recipients
 from suyton.domain.nomination import requests
 from suyton.domain.nomination.acts_from_other_cases import build_ballot_candidate
+from suyton.domain.nomination.incidents.complaints import Complaint
+from suyton.domain.nomination.incidents.holds import HoldCause, HoldConclusion
 from suyton.domain.nomination.notices import NominationNotices
-from suyton.domain.nomination.outcomes_and_incidents import Complaint, HoldCause, HoldConclusion, RefusalGround
+from suyton.domain.nomination.outcomes.codes import RefusalGround
 from suyton.domain.nomination.procedure import NominationStage as Stage
 from suyton.domain.nomination.signalled_acts import record_act_from_other_case
 from suyton.domain.nomination.state import carry_over_from_withdrawn_case

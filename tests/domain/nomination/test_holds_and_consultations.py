@@ -10,7 +10,8 @@ from hypothesis import strategies as st
 from suyton.domain import errors
 from suyton.domain.nomination import requests as of_nomination
 from suyton.domain.nomination.acts_from_other_cases import record_agency_silence, record_dossier_arrival
-from suyton.domain.nomination.outcomes_and_incidents import AgencyAnswer, HoldCause, HoldConclusion
+from suyton.domain.nomination.incidents.consultations import AgencyAnswer
+from suyton.domain.nomination.incidents.holds import HoldCause, HoldConclusion
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.state import Clock, Nomination
 from suyton.domain.nomination.tasks import list_open_tasks

@@ -7,7 +7,7 @@ import pytest
 
 from suyton.domain.errors import ObjectionOpen, ObjectionPeriodOpen, PublicationNeeded, StepMissing, StepNotNeeded
 from suyton.domain.nomination.acts_from_other_cases import record_dossier_arrival
-from suyton.domain.nomination.outcomes_and_incidents import Publication
+from suyton.domain.nomination.incidents.complaints import Publication
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.redaction import redact_for_own_unit
 from suyton.domain.nomination.requests import AnswerObjection, InviteObjections, PassAppraisal, RecordObjection

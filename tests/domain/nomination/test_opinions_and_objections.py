@@ -8,7 +8,7 @@ import pytest
 from suyton.domain import errors
 from suyton.domain.nomination import requests
 from suyton.domain.nomination.acts_from_other_cases import ListAct, record_agency_silence
-from suyton.domain.nomination.outcomes_and_incidents import HoldConclusion
+from suyton.domain.nomination.incidents.holds import HoldConclusion
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.signalled_acts import record_act_from_other_case
 from suyton.domain.nomination.tasks import list_open_tasks

@@ -7,7 +7,7 @@ from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
 from suyton.domain.errors import CaseHeld
-from suyton.domain.nomination.outcomes_and_incidents import Hold, HoldCause, HoldConclusion
+from suyton.domain.nomination.incidents.holds import Hold, HoldCause, HoldConclusion
 from suyton.domain.nomination.procedure import CLOSED_STAGES, NominationAct, NominationStage
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.nomination.transitions import ACTS_BLOCKED_BY_HOLD, apply_nomination_act

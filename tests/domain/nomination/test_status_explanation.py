@@ -8,7 +8,9 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from suyton.domain.audit import Entry
-from suyton.domain.nomination.outcomes_and_incidents import AgencyAnswer, Consultation, Hold, HoldCause, Lateness
+from suyton.domain.nomination.incidents.consultations import AgencyAnswer, Consultation
+from suyton.domain.nomination.incidents.holds import Hold, HoldCause
+from suyton.domain.nomination.incidents.waivers import Lateness
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.nomination.status_explanation import (

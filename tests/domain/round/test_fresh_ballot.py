@@ -8,7 +8,7 @@ import pytest
 from suyton.domain.ballot.ballot import Candidate, Choice, tally_ballot
 from suyton.domain.errors import WrongStage
 from suyton.domain.nomination.acts_from_other_cases import AddressedAct, ListAct
-from suyton.domain.nomination.outcomes_and_incidents import HoldCause
+from suyton.domain.nomination.incidents.holds import HoldCause
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.requests import AnswerComplaint, Complain, OpenHold
 from suyton.domain.nomination.signalled_acts import record_act_from_other_case

@@ -10,7 +10,8 @@ import pytest
 
 from suyton.domain import errors
 from suyton.domain.ballot.ballot import Choice, Tally, tally_ballot
-from suyton.domain.nomination.outcomes_and_incidents import SITTING_WITHOUT_QUORUM, HoldCause
+from suyton.domain.nomination.incidents.holds import HoldCause
+from suyton.domain.nomination.outcomes.reasons import SITTING_WITHOUT_QUORUM
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.procedure import Step

@@ -10,7 +10,7 @@ import pytest
 
 from suyton.domain import errors
 from suyton.domain.ballot.ballot import AwardBallotRule, LineResult, Tally, TallyLine
-from suyton.domain.nomination.outcomes_and_incidents import HoldCause
+from suyton.domain.nomination.incidents.holds import HoldCause
 from suyton.domain.roles_and_permissions import SYSTEM_ACTOR
 from suyton.domain.rules.award_rules import VoteBy
 from suyton.domain.rules.policies import VotingForms

@@ -3,11 +3,13 @@
 from dataclasses import replace
 from functools import partial
 
-from suyton.domain.decision import issuing, requests
+from suyton.domain.decision import requests
 from suyton.domain.decision.drafting import build_change_recipients, build_recipients, choose_grant_or_forward
+from suyton.domain.decision.issuing.paper import record_numbered_paper
+from suyton.domain.decision.issuing.signing_capacity import with_signing_capacity
 from suyton.domain.decision.procedure import DecisionAct, DecisionStage
 from suyton.domain.decision.state import DecisionKind
-from suyton.domain.nomination.outcomes_and_incidents import CancellationGround
+from suyton.domain.nomination.outcomes.codes import CancellationGround
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.roles_and_permissions import Role
 from tests.domain import cases
@@ -97,14 +99,14 @@ def _list_draft_moves(world, case):
 
 def _list_signing_moves(world, case):
     signer = _get_signer(case)
-    draft = issuing.with_signing_capacity(case, ASSIGNMENT, cases.build_act(signer, at=world.now))
+    draft = with_signing_capacity(case, ASSIGNMENT, cases.build_act(signer, at=world.now))
     yield by_user(case, requests.Prepare(signer, requests.DrawnPaper(draft, case.recipients, SCAN)))
     yield by_user(case, requests.Sign(signer, SCAN, ASSIGNMENT, is_looked_up=True))
     yield by_user(case, requests.HandInSigned(CLERK, SCAN, ASSIGNMENT, is_looked_up=True))
     yield by_user(case, requests.Number(CLERK, 1))
     yield by_user(case, requests.Renumber(CLERK, 2, world.reason))
     yield by_user(case, requests.ReleaseNumber(CLERK, world.reason))
-    fill = partial(issuing.record_numbered_paper, case, SCAN, world.build_system_act())
+    fill = partial(record_numbered_paper, case, SCAN, world.build_system_act())
     yield by_workflow(case, DecisionAct.FILL, fill)
     yield by_user(case, requests.Issue(CLERK, SCAN))
     yield by_user(case, requests.IssueOnPaper(CLERK, 1, world.now.date(), scan=SCAN, assignment=ASSIGNMENT))

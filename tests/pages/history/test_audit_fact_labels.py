@@ -7,14 +7,9 @@ from typing import Any
 import pytest
 
 from api.pages.base.formatting import PageFormatter
-from suyton.domain.nomination.outcomes_and_incidents import (
-    AgencyAnswer,
-    CancellationGround,
-    HoldCause,
-    HoldConclusion,
-    Outcome,
-    RefusalGround,
-)
+from suyton.domain.nomination.incidents.consultations import AgencyAnswer
+from suyton.domain.nomination.incidents.holds import HoldCause, HoldConclusion
+from suyton.domain.nomination.outcomes.codes import CancellationGround, Outcome, RefusalGround
 from suyton.wording import LANGUAGES, Wording
 
 CODES = (

@@ -5,7 +5,7 @@ The tests start from the cases of tests/seed-data.md, where the nomination of `s
 
 import pytest
 
-from suyton.domain.nomination.outcomes_and_incidents import HoldCause
+from suyton.domain.nomination.incidents.holds import HoldCause
 from suyton.domain.nomination.requests import OpenHold
 from tests.pages.page_reading import read_page
 from tests.pages.signing_in import sign_in

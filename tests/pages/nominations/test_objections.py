@@ -7,7 +7,7 @@ from dataclasses import replace
 
 import pytest
 
-from suyton.domain.nomination.outcomes_and_incidents import Publication
+from suyton.domain.nomination.incidents.complaints import Publication
 from suyton.domain.nomination.requests import InviteObjections, RecordObjection
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import open_as

@@ -11,7 +11,7 @@ from datetime import timedelta
 import pytest
 
 from suyton.domain.errors import NobodyPresent
-from suyton.domain.nomination.outcomes_and_incidents import HoldCause, HoldConclusion
+from suyton.domain.nomination.incidents.holds import HoldCause, HoldConclusion
 from suyton.domain.nomination.requests import CloseHold, OpenHold
 from suyton.domain.request import get_request_name
 from suyton.domain.sitting.requests import Postpone, RecordPresence, TakeBackSittingAct

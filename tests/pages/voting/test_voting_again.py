@@ -9,8 +9,8 @@ from dataclasses import replace
 import pytest
 
 from suyton.domain.ballot.ballot import Choice, LineResult, tally_ballot
-from suyton.domain.nomination import outcomes_and_incidents
 from suyton.domain.nomination.acts_from_other_cases import build_ballot_candidate
+from suyton.domain.nomination.outcomes.reasons import format_quorum_missed_reason
 from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.nomination.requests import AnswerComplaint, Complain
 from suyton.domain.roles_and_permissions import SYSTEM_ACTOR
@@ -34,7 +34,7 @@ def void_ballot(registrar: Registrar, round_: BlocRound) -> BlocRound:
     """One unit alone has voted."""
     box = round_ballot.build_bloc_ballot(round_, registrar.rulebook)
     tally = tally_ballot(box, [{candidate.nomination_id: Choice.YES for candidate in box.slate}])
-    act = registrar.build_act(SYSTEM_ACTOR, outcomes_and_incidents.format_quorum_missed_reason(tally))
+    act = registrar.build_act(SYSTEM_ACTOR, format_quorum_missed_reason(tally))
     return registrar.record_and_reload(record_ballot_tally(round_, tally, act))
 
 

@@ -17,7 +17,7 @@ from temporalio.client import RPCError, ScheduleActionStartWorkflow, WorkflowExe
 from api.routes.workflow_status import describe_case_workflow
 from suyton.adapters.persistence.maintenance.pending_upgrades import DELETE_PORTAL_SCHEDULE
 from suyton.adapters.temporal import TASK_QUEUE, connection
-from suyton.domain.nomination.outcomes_and_incidents import RefusalGround
+from suyton.domain.nomination.outcomes.codes import RefusalGround
 from suyton.domain.nomination.requests import Complain, Withdraw
 from suyton.services.temporal import workflow_upgrade
 from suyton.services.temporal.workflow_upgrade import RUNNING, is_outdated

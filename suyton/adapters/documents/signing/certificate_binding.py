@@ -44,9 +44,8 @@ class CertificateBinder:
         """
         at = new_binding.bound_at
         pem_file = dump_certificates_as_pem(parse_x509_certificates(content))
-        bind_certificate_to_holder(
-            new_binding, Act(idempotency_key, actor, at)
-        )  # Check permission before any network request.
+        # Check permission before any network request.
+        bind_certificate_to_holder(new_binding, Act(idempotency_key, actor, at))
 
         bindings = await asyncio.to_thread(self._certificates.all_bound, new_binding.province_id)
         # A repeated request gets its receipt, even if the certificate was revoked since.

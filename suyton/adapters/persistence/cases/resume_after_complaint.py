@@ -5,7 +5,7 @@ from suyton.adapters.persistence.records.nominee_updates import sync_subject_wit
 from suyton.adapters.persistence.transactions import Queries
 from suyton.domain.errors import DomainError
 from suyton.domain.nomination.achievement_reservations import enters_reserving_stage
-from suyton.domain.nomination.outcomes_and_incidents import Outcome
+from suyton.domain.nomination.outcomes.codes import Outcome
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.procedure import Step
 

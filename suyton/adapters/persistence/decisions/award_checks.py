@@ -50,7 +50,7 @@ from suyton.domain.nomination import appraisal
 from suyton.domain.nomination.achievement_reservations import enters_reserving_stage
 from suyton.domain.nomination.allowance_use import AllowanceUse, check_within_allowances
 from suyton.domain.nomination.history.as_of import PROPOSAL_TAGS
-from suyton.domain.nomination.outcomes_and_incidents import Outcome
+from suyton.domain.nomination.outcomes.codes import Outcome
 from suyton.domain.nomination.procedure import (
     CANCELLED_STAGES,
     GRANTED_STAGES,

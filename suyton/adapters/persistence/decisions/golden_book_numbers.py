@@ -19,7 +19,7 @@ from suyton.adapters.persistence.decisions.number_series import (
 )
 from suyton.adapters.persistence.inserts import insert_if_absent
 from suyton.adapters.persistence.tables.cases import DecisionNumberRow, DecisionRow, NumberGivenRow
-from suyton.domain.decision.issuing import get_decision_date
+from suyton.domain.decision.issuing.paper import get_decision_date
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.state import GOLDEN_BOOK_SERIES, Decision, DecisionKind, format_decision_number
 from suyton.domain.errors import DomainError, NumberMissing, NumberTaken

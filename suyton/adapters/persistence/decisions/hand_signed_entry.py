@@ -29,7 +29,8 @@ from suyton.domain.award_check.duplicate_awards import Progress
 from suyton.domain.decision import hand_signed_dates, printed_drafts
 from suyton.domain.decision.hand_signed_annulment import check_entry_annullable
 from suyton.domain.decision.hand_signed_dates import DraftHistory
-from suyton.domain.decision.issuing import PaperStage, deduct_other_title_prizes, get_decision_date, map_files_by_stage
+from suyton.domain.decision.issuing.paper import PaperStage, get_decision_date, map_files_by_stage
+from suyton.domain.decision.issuing.prizes import deduct_other_title_prizes
 from suyton.domain.decision.printed_drafts import Print
 from suyton.domain.decision.procedure import ANNULMENT_REQUESTED, ENTRY_ANNULLED, ENTRY_CORRECTED, ISSUED_ON_PAPER
 from suyton.domain.decision.state import Decision

@@ -16,7 +16,7 @@ from suyton.adapters.persistence.decisions.unconfirmed_series import list_series
 from suyton.adapters.persistence.inserts import insert_if_absent
 from suyton.adapters.persistence.tables.audit_log import EntryRow, LostActRow, match_chains_and_tags
 from suyton.adapters.persistence.tables.cases import NumberGivenRow
-from suyton.domain.decision.issuing import get_decision_date
+from suyton.domain.decision.issuing.paper import get_decision_date
 from suyton.domain.decision.procedure import (
     NUMBER_RELEASED,
     NUMBERED,

@@ -28,7 +28,9 @@ from suyton.adapters.persistence.tables.cases import NominationRow, NumberGivenR
 from suyton.adapters.persistence.tables.organisation import AssignmentRow
 from suyton.domain import errors
 from suyton.domain.audit import SIGNER_LEFT_FACT
-from suyton.domain.decision.issuing import deduct_prize_already_paid, get_decision_date, is_signer_assigned_on
+from suyton.domain.decision.issuing.paper import get_decision_date
+from suyton.domain.decision.issuing.prizes import deduct_prize_already_paid
+from suyton.domain.decision.issuing.signing_capacity import is_signer_assigned_on
 from suyton.domain.decision.procedure import ENTRY_CORRECTED, NUMBER_RELEASED, RENUMBERED, DecisionStage
 from suyton.domain.decision.recipient_names import rename_recipients
 from suyton.domain.decision.signers import has_signer_left

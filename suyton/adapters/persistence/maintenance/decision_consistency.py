@@ -32,7 +32,7 @@ from suyton.domain.consistency import decisions
 from suyton.domain.consistency.decisions import DuplicateNumberFinder, LoggedAct
 from suyton.domain.decision.corrections import apply_later_decisions
 from suyton.domain.decision.hand_signed_dates import find_earliest_signing_day
-from suyton.domain.decision.issuing import get_decision_date
+from suyton.domain.decision.issuing.paper import get_decision_date
 from suyton.domain.decision.procedure import SIGNED_STAGES, DecisionStage
 from suyton.domain.decision.state import Decision, DecisionKind
 from suyton.domain.invariants import Violation

@@ -24,7 +24,7 @@ from suyton.domain.audit import UNMET_CONDITIONS_FACT, Entry
 from suyton.domain.award_check.check import AwardCheck
 from suyton.domain.award_check.duplicate_awards import list_repeated_honours
 from suyton.domain.consistency import duplicate_awards_and_prizes
-from suyton.domain.decision.issuing import get_decision_date
+from suyton.domain.decision.issuing.paper import get_decision_date
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.state import Decision
 from suyton.domain.invariants import Violation

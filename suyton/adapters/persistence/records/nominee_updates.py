@@ -35,7 +35,7 @@ from suyton.domain.nomination.achievement_reservations import (
     enters_reserving_stage,
     list_reserved_achievements,
 )
-from suyton.domain.nomination.outcomes_and_incidents import SPELLING_TAGS
+from suyton.domain.nomination.incidents.spelling_corrections import SPELLING_TAGS
 from suyton.domain.nomination.procedure import NominationAct, NominationStage, list_audit_tags
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.procedure import Act, Step

@@ -13,7 +13,7 @@ from suyton.adapters.persistence.records.record_links import map_person_ids, spl
 from suyton.adapters.persistence.tables.cases import DecisionPrintRow, DecisionRow, NominationRow
 from suyton.domain.award_check.check import SameDayPrizes
 from suyton.domain.decision.corrections import apply_later_decisions
-from suyton.domain.decision.issuing import get_decision_date
+from suyton.domain.decision.issuing.paper import get_decision_date
 from suyton.domain.decision.procedure import SIGNED_STAGES, DecisionStage
 from suyton.domain.decision.state import Decision, DecisionKind, Recipient
 from suyton.domain.rules.award_rules import AwardCategory

@@ -18,7 +18,7 @@ from suyton.adapters.persistence.tables.base import (
     deferred_json_column,
     partial_index_where,
 )
-from suyton.domain.decision.issuing import PaperStage
+from suyton.domain.decision.issuing.paper import PaperStage
 from suyton.domain.decision.printed_drafts import PrintContent
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.state import Decision, DecisionKind

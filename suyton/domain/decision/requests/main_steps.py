@@ -7,7 +7,8 @@ from typing import Annotated
 from suyton.domain import errors
 from suyton.domain.decision.changes_since_reading import CONTENT_CHANGED_FACT, does_preparation_change_content
 from suyton.domain.decision.drafting import check_correction_or_cancellation, check_ready_for_decision
-from suyton.domain.decision.issuing import with_base_wage, with_recipients, with_signing_capacity
+from suyton.domain.decision.issuing.prizes import with_base_wage, with_recipients
+from suyton.domain.decision.issuing.signing_capacity import with_signing_capacity
 from suyton.domain.decision.procedure import DecisionAct
 from suyton.domain.decision.requests.base import (
     AWARD_CHECK_REFUSALS,

@@ -7,7 +7,8 @@ from typing import Annotated
 from suyton.domain import errors
 from suyton.domain.audit import HASHED_IF_SET
 from suyton.domain.decision.hand_signed_annulment import revert_entry_to_draft
-from suyton.domain.decision.issuing import with_calculated_prizes, with_paper_signer_and_capacity, with_recipients
+from suyton.domain.decision.issuing.prizes import with_calculated_prizes, with_recipients
+from suyton.domain.decision.issuing.signing_capacity import with_paper_signer_and_capacity
 from suyton.domain.decision.requests.base import (
     DrawnPaper,
     OnDecision,

@@ -7,7 +7,7 @@ from statistics import mean
 
 from suyton.domain.ballot.ballot import Tally
 from suyton.domain.features.exemplars.lifecycle import build_exemplar_award
-from suyton.domain.nomination.outcomes_and_incidents import AgencyAnswer
+from suyton.domain.nomination.incidents.consultations import AgencyAnswer
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.round.state import BlocRound
 

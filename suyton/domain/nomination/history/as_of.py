@@ -9,9 +9,10 @@ from suyton.domain.documents import DocumentReference
 from suyton.domain.nomination.dossier import ACTS_ADDING_PAPERS, merge_dossier_papers
 from suyton.domain.nomination.field_annotations import Past, reset_undisclosed_fields
 from suyton.domain.nomination.history.dossier_versions import list_removed_papers
+from suyton.domain.nomination.incidents.complaints import Complaint, Objection, Publication
 from suyton.domain.nomination.next_stage import find_stage_after_resubmission
 from suyton.domain.nomination.nominee_details import Particulars
-from suyton.domain.nomination.outcomes_and_incidents import LISTED_BY_MISTAKE, Complaint, Objection, Publication
+from suyton.domain.nomination.outcomes.reasons import LISTED_BY_MISTAKE
 from suyton.domain.nomination.procedure import (
     CANCELLED_STAGES,
     PROCEDURE,

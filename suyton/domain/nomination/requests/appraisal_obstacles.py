@@ -9,16 +9,11 @@ from suyton.domain import errors
 from suyton.domain.endpoint_declaration import Endpoint
 from suyton.domain.nomination import opinions_and_objections, receipt_date
 from suyton.domain.nomination.acts_from_other_cases import record_consultation_answer
-from suyton.domain.nomination.outcomes_and_incidents import (
-    AgencyAnswer,
-    AllowanceReason,
-    Consultation,
-    HoldCause,
-    HoldConclusion,
-    Objection,
-    Outcome,
-    consultation_deadline,
-)
+from suyton.domain.nomination.incidents.complaints import Objection
+from suyton.domain.nomination.incidents.consultations import AgencyAnswer, Consultation, consultation_deadline
+from suyton.domain.nomination.incidents.holds import HoldCause, HoldConclusion
+from suyton.domain.nomination.incidents.waivers import AllowanceReason
+from suyton.domain.nomination.outcomes.codes import Outcome
 from suyton.domain.nomination.procedure import STAGES_AFTER_VOTE, NominationAct, NominationStage
 from suyton.domain.nomination.requests.base import AGENCY, STANDING_BODY, UNIT, OnNomination
 from suyton.domain.nomination.state import Nomination, build_role_scopes

@@ -16,8 +16,8 @@ from suyton.domain.nomination.appraisal import Judgement
 from suyton.domain.nomination.candidature import allows_new_attempt, find_contradicting_year
 from suyton.domain.nomination.dossier import check_dossier_complete
 from suyton.domain.nomination.history.dossier_versions import ADDED_FACT, REMOVED_FACT, build_file_id
+from suyton.domain.nomination.incidents.waivers import AllowanceReason
 from suyton.domain.nomination.nominee_details import Honorific
-from suyton.domain.nomination.outcomes_and_incidents import AllowanceReason
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.requests.base import UNIT, OnNomination
 from suyton.domain.nomination.state import Nomination, is_refused_for_papers

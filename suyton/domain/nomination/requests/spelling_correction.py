@@ -7,8 +7,8 @@ from suyton.domain import errors
 from suyton.domain.audit import HASHED_IF_SET, OLD_NAME_FACT, RESTORED_NAME_FACT
 from suyton.domain.endpoint_declaration import Endpoint
 from suyton.domain.name_matching import check_not_in_capitals
+from suyton.domain.nomination.incidents.spelling_corrections import SpellingCorrection
 from suyton.domain.nomination.nominee_details import Honorific, Particulars
-from suyton.domain.nomination.outcomes_and_incidents import SpellingCorrection
 from suyton.domain.nomination.requests.base import OnNomination
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.procedure import Act, Change

@@ -8,13 +8,9 @@ from suyton.domain import errors
 from suyton.domain.endpoint_declaration import Endpoint
 from suyton.domain.nomination import appraisal
 from suyton.domain.nomination.appraisal import Judgement
-from suyton.domain.nomination.outcomes_and_incidents import (
-    DIRECT_HOLD_CAUSES,
-    AgencyAnswer,
-    HoldCause,
-    RefusalGround,
-    check_hold_cause,
-)
+from suyton.domain.nomination.incidents.consultations import AgencyAnswer
+from suyton.domain.nomination.incidents.holds import DIRECT_HOLD_CAUSES, HoldCause, check_hold_cause
+from suyton.domain.nomination.outcomes.codes import RefusalGround
 from suyton.domain.nomination.procedure import LISTED_STAGES
 from suyton.domain.nomination.requests.base import UNIT, OnNomination
 from suyton.domain.nomination.state import Nomination, build_role_scopes, without_personal_data

@@ -8,12 +8,8 @@ from typing import Annotated, Any
 from suyton.domain import errors
 from suyton.domain.audit import STAND_IN_ACCOUNT_FACT
 from suyton.domain.endpoint_declaration import Endpoint, example_file
-from suyton.domain.nomination.outcomes_and_incidents import (
-    CHOSEN_HOLD_CAUSES,
-    LISTED_BY_MISTAKE,
-    HoldCause,
-    check_hold_cause,
-)
+from suyton.domain.nomination.incidents.holds import CHOSEN_HOLD_CAUSES, HoldCause, check_hold_cause
+from suyton.domain.nomination.outcomes.reasons import LISTED_BY_MISTAKE
 from suyton.domain.procedure import Act, Change, Permit, Step, undo_last_act
 from suyton.domain.request import File, LookedUp, Reason, Remark, Text
 from suyton.domain.roles_and_permissions import Role

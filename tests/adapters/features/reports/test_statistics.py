@@ -5,7 +5,7 @@ from datetime import UTC, date, datetime, timedelta
 
 from suyton.adapters.persistence.queries.nomination_filters import NominationFilter
 from suyton.adapters.persistence.queries.visibility import Visibility
-from suyton.domain.decision.issuing import with_recipients
+from suyton.domain.decision.issuing.prizes import with_recipients
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.transitions import apply_nomination_act
 from tests.adapters.persistence import samples

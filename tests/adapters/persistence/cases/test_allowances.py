@@ -17,7 +17,7 @@ from suyton.domain.decision.state import DecisionKind
 from suyton.domain.errors import AllowanceBelowUse, AllowanceReasonNeeded, AllowanceUsedUp
 from suyton.domain.movement.requests import JoinMovement, LaunchMovement, SetMovementAllowance
 from suyton.domain.nomination import allowance_use
-from suyton.domain.nomination.outcomes_and_incidents import CancellationGround
+from suyton.domain.nomination.outcomes.codes import CancellationGround
 from suyton.domain.nomination.requests import (
     AnswerComplaint,
     Complain,

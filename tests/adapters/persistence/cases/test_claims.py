@@ -7,7 +7,7 @@ import pytest
 from suyton.adapters.persistence.database import Database
 from suyton.domain.decision.requests import SendBack
 from suyton.domain.errors import ActedOnSince, CaseHeld, NominationNotReady, StaleRevision, Unknown
-from suyton.domain.nomination.outcomes_and_incidents import HoldCause, HoldConclusion
+from suyton.domain.nomination.incidents.holds import HoldCause, HoldConclusion
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.requests import (
     CloseHold,

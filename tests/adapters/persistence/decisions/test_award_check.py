@@ -13,7 +13,8 @@ import pytest
 
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.rules import RulePacks
-from suyton.domain.decision.issuing import deduct_other_title_prizes, record_numbered_paper, with_recipients
+from suyton.domain.decision.issuing.paper import record_numbered_paper
+from suyton.domain.decision.issuing.prizes import deduct_other_title_prizes, with_recipients
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.requests import AnnulEntry, Number
 from suyton.domain.errors import (
@@ -27,7 +28,7 @@ from suyton.domain.errors import (
 )
 from suyton.domain.invariants import Invariant
 from suyton.domain.nomination.appraisal import build_evidence_query, judge_nomination_eligibility
-from suyton.domain.nomination.outcomes_and_incidents import AgencyAnswer, Consultation
+from suyton.domain.nomination.incidents.consultations import AgencyAnswer, Consultation
 from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.nomination.requests import RecordUnitDecision, TakeBack
 from suyton.domain.record.record import Discipline, Honour

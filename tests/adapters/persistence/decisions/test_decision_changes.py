@@ -10,7 +10,7 @@ from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.requests import Draft, ReleaseNumber
 from suyton.domain.decision.state import Decision, DecisionKind
 from suyton.domain.errors import AlreadyCancelled, DossierDestroyed, Unknown
-from suyton.domain.nomination.outcomes_and_incidents import CancellationGround
+from suyton.domain.nomination.outcomes.codes import CancellationGround
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.procedure import Step
 from tests.adapters.persistence import samples

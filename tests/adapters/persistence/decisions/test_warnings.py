@@ -16,7 +16,8 @@ from suyton.domain.audit import UNMET_CONDITIONS_FACT
 from suyton.domain.errors import PassUnexplained
 from suyton.domain.invariants import Invariant
 from suyton.domain.nomination import appraisal
-from suyton.domain.nomination.outcomes_and_incidents import HoldCause, HoldConclusion, RefusalGround
+from suyton.domain.nomination.incidents.holds import HoldCause, HoldConclusion
+from suyton.domain.nomination.outcomes.codes import RefusalGround
 from suyton.domain.nomination.requests import CloseHold, OpenHold, Refuse, Withdraw
 from suyton.domain.record.record import Discipline, Honour, RecordedHold
 from suyton.domain.rules.award_rules import CommendationKind

@@ -20,7 +20,7 @@ from suyton.domain.decision.procedure import CLEARED, ISSUED_ON_PAPER, DecisionS
 from suyton.domain.decision.requests import Draft
 from suyton.domain.decision.state import DecisionKind
 from suyton.domain.invariants import Invariant
-from suyton.domain.nomination.outcomes_and_incidents import Consultation
+from suyton.domain.nomination.incidents.consultations import Consultation
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.state import without_personal_data
 from suyton.domain.record.fact_acts import FactStanding

@@ -7,7 +7,7 @@ import pytest
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.queries.nomination_queries import CaseOrder
 from suyton.adapters.persistence.queries.task_queue import TodoCategory
-from suyton.domain.nomination.outcomes_and_incidents import Consultation
+from suyton.domain.nomination.incidents.consultations import Consultation
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.roles_and_permissions import Role
 from tests.adapters.persistence import samples

@@ -20,7 +20,7 @@ from suyton.domain.errors import (
     Unknown,
 )
 from suyton.domain.nomination.acts_from_other_cases import ListAct
-from suyton.domain.nomination.outcomes_and_incidents import CancellationGround
+from suyton.domain.nomination.outcomes.codes import CancellationGround
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.requests import (
     AnswerComplaint,

@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from suyton.domain.decision.drafting import build_recipients
-from suyton.domain.decision.issuing import with_recipients
+from suyton.domain.decision.issuing.prizes import with_recipients
 from suyton.domain.errors import DomainError
 from suyton.domain.invariants import Invariant
 from suyton.domain.nomination.procedure import NominationStage

@@ -12,7 +12,7 @@ from hypothesis import strategies as st
 from suyton.adapters.rules import RulePacks
 from suyton.domain.ballot.ballot import LineResult, Tally
 from suyton.domain.errors import CaseHeld, DomainError
-from suyton.domain.nomination.outcomes_and_incidents import Hold, HoldCause
+from suyton.domain.nomination.incidents.holds import Hold, HoldCause
 from suyton.domain.nomination.procedure import (
     CLOSED_STAGES,
     ENTRY_STAGE_BY_STATION,

@@ -15,7 +15,7 @@ from suyton.adapters.features.reports.case_names import read_case_names
 from suyton.adapters.features.reports.exceptions_store import ExceptionFilter
 from suyton.adapters.persistence.queries.visibility import EVERYTHING, Visibility
 from suyton.domain.exception_kinds import ExceptionKind
-from suyton.domain.nomination.outcomes_and_incidents import Lateness
+from suyton.domain.nomination.incidents.waivers import Lateness
 from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.nomination.requests import PassAppraisal, Refuse, TakeBack, WaiveLateness, Withdraw
 from suyton.domain.working_days import HANOI

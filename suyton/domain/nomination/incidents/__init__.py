@@ -1,0 +1,1 @@
+"""What can happen to a nomination beside its route: holds, consultations, waivers, complaints and corrections."""

@@ -1,0 +1,1 @@
+"""How a nomination ends: the codes and reasons of its results, and the recovery after a cancellation."""
