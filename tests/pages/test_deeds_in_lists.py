@@ -110,7 +110,7 @@ async def test_deeds_take_one_query_and_are_found_only_for_those_who_may_read_th
 
 @pytest.mark.parametrize(("year_under_review", "is_shown"), [(2023, False), (2024, True)])
 async def test_a_task_shows_its_year_unless_that_is_under_review(visitor, monkeypatch, year_under_review, is_shown):
-    monkeypatch.setattr("api.pages.base.context.get_year_under_review", lambda *_: year_under_review)
+    monkeypatch.setattr("api.pages.base.request_context.get_year_under_review", lambda *_: year_under_review)
     await open_as(visitor, STANDING_BODY, "/tasks")
     assert ('<small class="deed">2023</small>' in (await visitor.get("/tasks")).text) is is_shown
 

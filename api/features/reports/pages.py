@@ -15,11 +15,12 @@ from fastapi import APIRouter
 from starlette.responses import Response
 
 from api.features.reports.ministry_table_pages import find_sole_readable_province
-from api.pages.base.context import TRANSIENT_PARAMS, PageContext
+from api.pages.base.context import PageContext
 from api.pages.base.dependencies import SignedIn
 from api.pages.base.exports import FileKind, export_rows_as_file
 from api.pages.base.form_parsing import parse_year
 from api.pages.base.nomination_filter_parsing import OPEN_STATIONS
+from api.pages.base.request_context import TRANSIENT_PARAMS
 from api.web.route_classes import SnapshotRoute
 from suyton.adapters.features.reports.store import HONOURED_STAGES, Figures, Honoured, Month, OpenCases, Pace
 from suyton.adapters.persistence.queries.nomination_filters import NominationFilter

@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from functools import partial
 
 from api.pages.base.context import PageContext
-from api.pages.nominations.view_model import NominationView
+from api.pages.nominations.nomination_view import NominationView
 from api.web.templating import build_paper_download_url
 from suyton.adapters.documents.uploads.previews import PREVIEWABLE_MEDIA_TYPES
 from suyton.adapters.spreadsheets.cells import FileUnusable

@@ -11,8 +11,8 @@ from api.pages.base.act_forms import (
     list_recent_reasons,
 )
 from api.pages.base.context import PageContext
+from api.pages.nominations.nomination_view import NominationView
 from api.pages.nominations.record_rename_warnings import describe_other_uses
-from api.pages.nominations.view_model import NominationView
 from suyton.domain.nomination import requests as nomination_requests
 from suyton.domain.nomination.incidents.holds import DIRECT_HOLD_CAUSES
 from suyton.domain.nomination.procedure import LISTED_STAGES, NominationStage
@@ -29,13 +29,13 @@ def _build_appraisal_form_options(
 ) -> FormOptions:
     """Build the appraisal form's options. If conditions are unproven, the remark is required and has no default."""
     file_fields = [FileField("appraisal", is_rare=True)]
-    if case.eligibility and case.eligibility.answer is Answer.NOT_ELIGIBLE:
+    if case.conditions.eligibility and case.conditions.eligibility.answer is Answer.NOT_ELIGIBLE:
         return FormOptions(file_fields=file_fields, intro=[ctx.say("page.eligibility.unmet")])
-    if case.eligibility is None or case.eligibility.answer is not Answer.CANNOT_TELL:
+    if case.conditions.eligibility is None or case.conditions.eligibility.answer is not Answer.CANNOT_TELL:
         return FormOptions(file_fields=file_fields, phrases={"remark": suggested_remarks})
-    if not case.has_unproven_conditions:  # only a namesake leaves the verdict open
+    if not case.conditions.has_unproven_conditions:  # only a namesake leaves the verdict open
         return FormOptions(file_fields=file_fields, required={"remark": True})
-    if case.may_ticks_replace_remark or case.rulebook.unproven is not Unproven.NOTE:
+    if case.conditions.may_ticks_replace_remark or case.rulebook.unproven is not Unproven.NOTE:
         return FormOptions(file_fields=file_fields)
     return FormOptions(file_fields=file_fields, intro=[ctx.say("page.eligibility.open")], required={"remark": True})
 
@@ -167,7 +167,7 @@ def _introduce_spelling_form(ctx: PageContext, case: NominationView) -> Iterator
         yield ctx.say("page.spelling.restore", name=nomination.subject_name)
 
     yield ctx.say("page.spelling.limits")
-    if other_uses := describe_other_uses(ctx, nomination, case.nominee_facts):
+    if other_uses := describe_other_uses(ctx, nomination, case.conditions.nominee_facts):
         yield ctx.say("page.spelling.shared_record", items=other_uses)
 
 

@@ -5,7 +5,7 @@ from datetime import datetime
 
 from api.pages.base.case_page_components import ProgressStep, StepStatus
 from api.pages.base.context import PageContext
-from api.pages.nominations.view_model import NominationView
+from api.pages.nominations.nomination_view import NominationView
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.nomination.status_explanation import ROUTE_COMPLETED_STAGES, StationStatus, map_station_exit_times

@@ -13,7 +13,7 @@ import pytest
 from PIL import Image
 
 from api.pages.base.context import PageContext
-from api.pages.nominations.view_model import NominationView
+from api.pages.nominations.nomination_view import NominationView
 from suyton.domain.errors import CharacterUnprintable
 from suyton.domain.roles_and_permissions import Role
 from suyton.domain.task import Task
@@ -109,7 +109,7 @@ async def test_a_units_case_page_hides_the_tasks_of_others(visitor, monkeypatch)
             title="Khối",
         ),  # "Bloc"
     )
-    monkeypatch.setattr("api.pages.nominations.view_model.list_nomination_and_parent_tasks", lambda *_: others)
+    monkeypatch.setattr("api.pages.nominations.nomination_view.list_nomination_and_parent_tasks", lambda *_: others)
     monkeypatch.setattr(PageContext, "list_tasks_for_same_acts", lambda *_: others)
     page = await read_html_as(visitor, "ban-dan-toc", f"/nominations/2024.vhxh.ban-dan-toc.{FLAG}")
     assert "Chấm chéo" not in page  # "Cross-check"

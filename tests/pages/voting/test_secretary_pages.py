@@ -9,7 +9,7 @@ from datetime import timedelta
 
 import pytest
 
-from api.pages.base.context import RECEIPT_COOKIE
+from api.pages.base.receipt_cookie import RECEIPT_COOKIE
 from suyton.domain.notices import Notice
 from suyton.domain.roles_and_permissions import Role
 from suyton.domain.sitting.change_notices import build_sitting_notice_facts

@@ -1,33 +1,22 @@
 """A nomination as one user sees it, with the data that its tabs load on demand."""
 
-from collections.abc import Mapping, Sequence
-from contextlib import suppress
 from dataclasses import replace
 from datetime import date
 from functools import cached_property
-from urllib.parse import urlencode
 
 from api.pages.base.context import PageContext
-from api.pages.base.grouping import group_by
-from api.pages.nominations.proposal_autofill import EARLIER_CASE
-from api.pages.nominations.proposal_facts import describe_fact, load_nominee_facts
+from api.pages.nominations.attempts_view import AttemptsView
+from api.pages.nominations.conditions_view import ConditionsView, is_appraising
+from api.pages.nominations.proposal_facts import describe_fact
 from api.pages.nominations.vote_results import BodyVote, build_bloc_vote, build_council_vote
 from api.web.templating import build_case_url
 from suyton.domain.audit import SealedEntry
 from suyton.domain.decision.state import Recipient
-from suyton.domain.errors import Unknown
 from suyton.domain.nomination import requests as nomination_requests
 from suyton.domain.nomination.allowance_use import LIVE_STAGES
-from suyton.domain.nomination.appraisal import Judgement, list_unproven_conditions
-from suyton.domain.nomination.candidature import (
-    allows_new_attempt,
-    build_adjacent_attempt_ids,
-    is_ready_for_new_attempt,
-)
 from suyton.domain.nomination.duplicate_dossiers import PossibleCopy
 from suyton.domain.nomination.history.dossier_versions import DossierVersions, sort_dossier_versions
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
-from suyton.domain.nomination.state import Nomination
 from suyton.domain.nomination.status_explanation import (
     Explanation,
     explain_case_status,
@@ -36,16 +25,11 @@ from suyton.domain.nomination.status_explanation import (
 from suyton.domain.nomination.summary import CaseSummary
 from suyton.domain.nomination.tasks import list_open_tasks
 from suyton.domain.nomination.time_limits import ExplanationLine
-from suyton.domain.record.confirmable_facts import OpenConditions
-from suyton.domain.record.eligibility import parse_needed_fact_code
-from suyton.domain.record.fact_acts import FactStanding, RecordedFact
-from suyton.domain.record.record import Answer, Fact, build_fact_code
 from suyton.domain.roles_and_permissions import Role
 from suyton.domain.round.ballot import has_missed_ballot
 from suyton.domain.round.score_table import ScoreLine, compute_unit_ranks
 from suyton.domain.round.state import BlocRound
 from suyton.domain.rules.award_rules import Station
-from suyton.domain.rules.policies import Unproven
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
 from suyton.domain.sitting.state import Sitting
 from suyton.domain.task import Task
@@ -55,14 +39,7 @@ from suyton.services.queries.appraisal_warnings import find_latest_outcome, find
 from suyton.services.queries.archive_retention import HandoverStatus, find_handover_status, list_missing_papers
 from suyton.services.queries.case_history import CaseHistory, load_case_history
 from suyton.services.queries.case_summaries import find_readable_round
-from suyton.services.queries.confirmable_facts import is_appraiser
 from suyton.services.queries.draft_citations import map_bloc_names
-from suyton.services.queries.eligibility import (
-    EligibilityShown,
-    FindingShown,
-    build_eligibility_response,
-    judge_eligibility_for_reader,
-)
 from suyton.services.queries.officers_and_duplicates import CaseworkStatus, get_casework_status
 from suyton.services.queries.pending_acts import (
     date_tasks_from_last_clearance,
@@ -117,6 +94,16 @@ class NominationView:
         return sort_dossier_versions(self.nomination, self.audit_entries)
 
     @cached_property
+    def conditions(self) -> ConditionsView:
+        return ConditionsView(
+            self._ctx, self.nomination, self.rulebook, lambda: self.dossier, may_read_record=self.may_read_record
+        )
+
+    @cached_property
+    def attempts(self) -> AttemptsView:
+        return AttemptsView(self._ctx, self.nomination)
+
+    @cached_property
     def casework(self) -> CaseworkStatus:
         if not self.is_central_staff:
             return CaseworkStatus(None, ())
@@ -140,40 +127,6 @@ class NominationView:
             elif officer_id := sealed_entry.entry.facts.get("officer"):
                 fact_or_officer_by_hash[sealed_entry.hash] = names_by_account_id[officer_id]
         return fact_or_officer_by_hash
-
-    @cached_property
-    def earlier_attempt(self) -> Nomination | None:
-        """The cancelled nomination that this one replaces, if any."""
-        earlier_id, _ = build_adjacent_attempt_ids(self.nomination.id)
-        attempt = self._find_visible_nomination(earlier_id)
-        return attempt if attempt and allows_new_attempt(attempt) else None
-
-    @cached_property
-    def later_attempt(self) -> Nomination | None:
-        if not allows_new_attempt(self.nomination):
-            return None
-        _, later_id = build_adjacent_attempt_ids(self.nomination.id)
-        return self._find_visible_nomination(later_id)
-
-    def _find_visible_nomination(self, nomination_id: str) -> Nomination | None:
-        with suppress(Unknown):
-            if nomination_id:
-                return get_visible_nomination(self._queries, self._ctx.visibility, nomination_id, self._ctx.past_day)
-        return None
-
-    @property
-    def new_attempt_url(self) -> str:
-        """The URL of the proposal form, filled in from this case; "" unless its unit may now propose it again."""
-        case = self.nomination
-        if self._ctx.past_day or not self.is_of_own_unit or self.later_attempt or case.destroyed_at:
-            return ""
-        if not (is_ready_for_new_attempt(case) or self._ctx.caller_steps.can_propose_again(case)):
-            return ""
-
-        params = {"unit_id": case.unit_id, "award_id": case.award_id, EARLIER_CASE: case.id}
-        if case.round_id:  # a round's form proposes only the unit itself
-            return "" if case.subject_id else f"/rounds/{case.round_id}/proposal?{urlencode(params)}"
-        return f"/proposals?{urlencode({**params, 'year': case.year, 'kind': case.kind, 'subject_kind': case.subject_kind})}"
 
     @cached_property
     def possible_copies(self) -> list[PossibleCopy]:
@@ -211,12 +164,6 @@ class NominationView:
     def is_appraisal_next_task(self) -> bool:
         """Whether the user's first task on this case is the appraisal; the page then shows the dossier first."""
         return any(task.act == NominationAct.PASS_APPRAISAL for task in self.user_tasks[:1])
-
-    @property
-    def is_likely_to_pass(self) -> bool:
-        """Whether the nominee is eligible, or may become so once the appraiser confirms the declared facts."""
-        answer = self.eligibility.answer if self.eligibility else None
-        return answer is Answer.ELIGIBLE or (answer is Answer.CANNOT_TELL and bool(self.facts_to_confirm))
 
     @property
     def may_open_exemplar(self) -> bool:
@@ -264,98 +211,16 @@ class NominationView:
         return self._queries.get_sitting(self.nomination.sitting_id)
 
     @cached_property
-    def judgement(self) -> Judgement | None:
-        """Today's eligibility; None for a closed case, whose verdict is in the audit log."""
-        if self.nomination.is_closed or not self.may_read_record:
-            return None
-        ctx = self._ctx
-        return judge_eligibility_for_reader(
-            ctx.container.database, self.nomination, self.rulebook, ctx.now, ctx.visibility
-        )
-
-    @cached_property
-    def eligibility(self) -> EligibilityShown | None:
-        ctx = self._ctx
-        judgement = self.judgement
-        if judgement is None:
-            return None
-        return build_eligibility_response(self.nomination, judgement, ctx.container.wording, ctx.language)
-
-    @cached_property
-    def open_conditions(self) -> OpenConditions | None:
-        """What the user can confirm; None unless they are appraising the case."""
-        if not (is_appraising(self._ctx, self.nomination) and self.judgement):
-            return None
-        case = self.nomination
-        return OpenConditions(case, self.rulebook, self.judgement, self.nominee_facts, self.dossier, self._ctx.now)
-
-    @property
-    def routine_facts(self) -> Mapping[str, Fact]:
-        return self.open_conditions.routine_facts if self.open_conditions else {}
-
-    def list_entered_facts(self, finding: FindingShown) -> list[RecordedFact]:
-        """List the facts on record that leave a condition unproven: they are unconfirmed, or contradict each other."""
-        facts: list[RecordedFact] = []
-        for code in self._list_missing_fact_codes(finding):
-            facts += self._recorded_facts_by_code.get(code, ())
-        return facts
-
-    @property
-    def missing_facts_by_code(self) -> dict[str, tuple[str, dict[str, str]]]:
-        """The kind and fields of each missing fact that the appraisal form asks for, keyed by the fact's code."""
-        codes = self.open_conditions.missing_codes if self.open_conditions else ()
-        return {code: parse_needed_fact_code(code) for code in codes}
-
-    @property
-    def has_unproven_conditions(self) -> bool:
-        return bool(self.judgement and list_unproven_conditions(self.judgement.verdict))
-
-    @property
-    def may_ticks_replace_remark(self) -> bool:
-        """Return whether the appraiser's ticks can prove every open condition, so that a pass may need no remark."""
-        is_verdict_open = self.eligibility is not None and self.eligibility.answer is Answer.CANNOT_TELL
-        may_pass_with_remark = (
-            is_verdict_open and self.has_unproven_conditions and self.rulebook.unproven is Unproven.NOTE
-        )
-        return may_pass_with_remark and bool(self.missing_facts_by_code or self.facts_to_confirm)
-
-    @property
-    def findings_to_settle_on_record(self) -> list[FindingShown]:
-        """The unproven conditions that have no field in the appraisal form and need facts on the nominee's record."""
-        return [
-            finding
-            for finding in self.findings_by_answer[Answer.CANNOT_TELL]
-            if self.missing_facts_by_code.keys().isdisjoint(self._list_missing_fact_codes(finding))
-            and not any(fact.standing is FactStanding.DECLARED for fact in self.list_entered_facts(finding))
-        ]
-
-    def _list_missing_fact_codes(self, finding: FindingShown) -> tuple[str, ...]:
-        if not (self.judgement and self.eligibility and is_appraising(self._ctx, self.nomination)):
-            return ()
-        verdict_finding = self.judgement.verdict.findings[self.eligibility.findings.index(finding)]
-        return verdict_finding.would_change if verdict_finding.answer is Answer.CANNOT_TELL else ()
-
-    @cached_property
-    def nominee_facts(self) -> Sequence[RecordedFact]:
-        return load_nominee_facts(self._ctx, self.nomination)
-
-    @cached_property
-    def _recorded_facts_by_code(self) -> Mapping[str, Sequence[RecordedFact]]:
-        facts = self.open_conditions.case_facts if self.open_conditions else ()
-        live_facts = (fact for fact in facts if fact.standing in {FactStanding.DECLARED, FactStanding.CONFIRMED})
-        return group_by(live_facts, lambda fact: build_fact_code(fact.content))
-
-    @cached_property
     def summary(self) -> CaseSummary:
         """The case's summary. Until the appraisal, the citation is based on the ground that is closest to being met."""
         case = self.nomination
         ctx = self._ctx
         summary = ctx.load_case_summaries([case])[case.id]
         needs_expected_citation = not (summary.merit or case.decision_id or Station.UNIT_DECISION in case.route)
-        if ctx.past_day or not needs_expected_citation or not self.judgement:
+        if ctx.past_day or not needs_expected_citation or not self.conditions.judgement:
             return summary
         bloc_name = map_bloc_names(ctx.queries_as_of_day, [case])[case.id]
-        citation = format_expected_citation(case, self.judgement.verdict, self.rulebook, bloc_name=bloc_name)
+        citation = format_expected_citation(case, self.conditions.judgement.verdict, self.rulebook, bloc_name=bloc_name)
         return replace(summary, merit=citation)
 
     @property
@@ -377,12 +242,6 @@ class NominationView:
         )
 
     @cached_property
-    def facts_to_confirm(self) -> list[tuple[RecordedFact, str]]:
-        """The nominee's declared facts with their descriptions, if the user is appraising the case."""
-        facts = self.open_conditions.declared_facts.values() if self.open_conditions else ()
-        return [(fact, describe_fact(self._ctx, fact.content)) for fact in facts]
-
-    @cached_property
     def allowances(self) -> list[AllowanceStatus]:
         """The current use of the case's allowances; empty for a past day, or if the case ended without an award."""
         if self._ctx.past_day or self.nomination.stage not in {*LIVE_STAGES, NominationStage.IN_RECOVERY}:
@@ -394,14 +253,6 @@ class NominationView:
         """True if an allowance needs a reason that this user can give."""
         needs_reason = any(allowance.needs_reason for allowance in self.allowances)
         return needs_reason and self._ctx.can_do(self.nomination, nomination_requests.JustifyExcess)
-
-    @cached_property
-    def findings_by_answer(self) -> Mapping[Answer, list[FindingShown]]:
-        """The findings for the ground that is closest to being met, and those for all grounds (ground "")."""
-        findings = self.eligibility.findings if self.eligibility else ()
-        ground_id = self.eligibility.ground if self.eligibility else ""
-        ground_findings = [finding for finding in findings if finding.ground in {"", ground_id}]
-        return {answer: [finding for finding in ground_findings if finding.answer is answer] for answer in Answer}
 
     @property
     def archive_status(self) -> HandoverStatus | None:
@@ -490,7 +341,3 @@ class PastNominationView(NominationView):
 
     user_tasks: list[Task] = []  # noqa: RUF012
     sitting: Sitting | None = None
-
-
-def is_appraising(ctx: PageContext, case: Nomination) -> bool:
-    return is_appraiser(ctx.actor, case, ctx.now)
