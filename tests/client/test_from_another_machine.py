@@ -210,7 +210,7 @@ async def test_a_signer_gets_the_paper_and_then_signs_that_very_paper(workstatio
     await workstation.sign_in("pho-chu-tich")
     sign = ("sign", decision, "--papers", tmp_path)
     stored_decision = partial(service.database.case_queries.get_decision, decision)
-    await wait_until(lambda: asyncio.to_thread(stored_decision), lambda draft: draft.names == 1)
+    await wait_until(lambda: asyncio.to_thread(stored_decision), lambda draft: draft.recipient_count == 1)
     assert await workstation.run(*sign) == 0
     table, messages = capsys.readouterr()
     assert re.search(r"Tặng Bằng khen\s+1\s", table), table

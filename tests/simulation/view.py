@@ -7,9 +7,11 @@ from typing import Any
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
+from suyton.adapters.persistence.mapping import from_row
 from suyton.adapters.persistence.tables.audit_log import EntryRow, NoticeRow, TaskRow
 from suyton.adapters.persistence.tables.records import FactRow, SubjectRow
 from suyton.domain.roles_and_permissions import Actor, Role
+from suyton.domain.task import Task
 from tests.simulation.world import BLOC, OUTSIDER, PROVINCE, UNITS, World
 from workflows.base.ids import is_workflow_case_chain
 
@@ -42,7 +44,7 @@ class View:
         self.entries: list[EntryRow] = []
         """Those written since the refresh before; so are the notices."""
         self.notices: list[NoticeRow] = []
-        self.tasks: list[TaskRow] = []
+        self.tasks: list[Task] = []
         self.records: dict[str, SubjectRow] = {}
         self.own_award_ids: set[str] = set()
         self._last_ids = {EntryRow: 0, NoticeRow: 0}
@@ -52,7 +54,7 @@ class View:
         with Session(self.database.engine) as session:
             self.entries = self._read_new(session, EntryRow)
             self.notices = self._read_new(session, NoticeRow)
-            tasks = session.scalars(select(TaskRow)).all()
+            tasks = [from_row(row, Task) for row in session.scalars(select(TaskRow))]
             self.records = {record.id: record for record in session.scalars(select(SubjectRow).order_by(SubjectRow.id))}
         self.own_award_ids |= {entry.facts["award"] for entry in self.entries if entry.tag == "administrator:award:set"}
         self.tasks = sorted(tasks, key=lambda t: (t.subject, t.act, t.scope_id, t.account_id))
@@ -134,7 +136,7 @@ class View:
             "province": lambda: [PROVINCE],
             "bloc": lambda: [BLOC],
             "unit": lambda: set(database.case_queries.list_administered_units(PROVINCE)) - {OUTSIDER},
-            "ballot": lambda: {t.subject[7:] for t in self.tasks if t.subject[:7] == "ballot:"},
+            "ballot": lambda: {t.chain[7:] for t in self.tasks if t.chain[:7] == "ballot:"},
             "assignment": lambda: [
                 assignment.id for assignment in database.accounts.list_signing_assignments(PROVINCE)
             ],

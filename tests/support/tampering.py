@@ -56,7 +56,9 @@ def copy_of(database: Database) -> Copy:
     """Everything that the database holds."""
     with database.engine.connect() as connection:
         return {
-            table.name: [dict(row) for row in connection.execute(table.select()).mappings()]
+            table.name: [
+                dict(zip(table.columns.keys(), row, strict=True)) for row in connection.execute(table.select())
+            ]
             for table in Base.metadata.sorted_tables
         }
 
@@ -79,12 +81,12 @@ def rehash_audit_log(database: Database) -> None:
     trace of what was seen or signed before.
     """
     with open_without_audit_triggers(database) as connection, Session(connection) as session:
-        places = session.scalars(select(AuditPositionRow).order_by(AuditPositionRow.place)).all()
+        places = session.scalars(select(AuditPositionRow).order_by(AuditPositionRow.position)).all()
         for row in places:
-            row.place = -1000 - row.entry_id
+            row.position = -1000 - row.entry_id
         session.flush()
         for number, row in enumerate(places, start=1):
-            row.place = number
+            row.position = number
         heads = {row.chain: row for row in session.scalars(select(ChainRow))}
         for head in heads.values():
             head.length = 0

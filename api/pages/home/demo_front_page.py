@@ -134,10 +134,10 @@ async def begin_sample_proposal(ctx: SignedIn) -> Response:
     field_values = (("summary", SUMMARY), ("draft_id", DRAFT_ID))
     draft = FormDraft(
         account_id=ctx.actor.account_id,
-        place=url,
+        page_url=url,
         act="propose",
         title=ctx.get_label("award_short", AWARD_ID),
-        typed=field_values,
+        field_values=field_values,
         papers=tuple(papers),
         saved_at=ctx.now,
     )

@@ -1,4 +1,4 @@
-"""Maps domain dataclasses to rows and back by field name; the column types convert the values."""
+"""Maps dataclasses to rows and back by attribute or column name; the column types convert the values."""
 
 from dataclasses import fields, replace
 from datetime import datetime
@@ -21,15 +21,16 @@ RowT = TypeVar("RowT", bound=Base)
 
 
 @cache
-def _list_mapped_field_names(dataclass_type: type[Any], row_type: type[Base]) -> tuple[str, ...]:
-    columns = {column.key for column in inspect(row_type).column_attrs}
-    return tuple(field.name for field in fields(dataclass_type) if field.name in columns)
+def _map_fields_to_attributes(dataclass_type: type[Any], row_type: type[Base]) -> dict[str, str]:
+    columns = inspect(row_type).columns
+    attributes = {name: column.key for column in columns for name in (column.name, column.key)}
+    return {field.name: attributes[field.name] for field in fields(dataclass_type) if field.name in attributes}
 
 
 def dataclass_to_columns(instance: Any, row_type: type[Base]) -> dict[str, Any]:
     """Return the values of those fields of a dataclass that the row has columns for."""
-    names = _list_mapped_field_names(instance.__class__, row_type)
-    return {name: getattr(instance, name) for name in names}
+    attributes = _map_fields_to_attributes(instance.__class__, row_type)
+    return {attribute: getattr(instance, field) for field, attribute in attributes.items()}
 
 
 def to_row(instance: Any, row_type: type[RowT], **columns: object) -> RowT:
@@ -38,8 +39,8 @@ def to_row(instance: Any, row_type: type[RowT], **columns: object) -> RowT:
 
 
 def from_row(row: Base, dataclass_type: type[SnapshotT], **overrides: object) -> SnapshotT:
-    names = _list_mapped_field_names(cast(type, dataclass_type), type(row))
-    return dataclass_type(**{name: getattr(row, name) for name in names} | overrides)
+    attributes = _map_fields_to_attributes(cast(type, dataclass_type), type(row))
+    return dataclass_type(**{field: getattr(row, attribute) for field, attribute in attributes.items()} | overrides)
 
 
 def bundle_columns(dataclass_type: type[Any], row_type: type[Base]) -> Bundle[Any]:
@@ -49,7 +50,9 @@ def bundle_columns(dataclass_type: type[Any], row_type: type[Base]) -> Bundle[An
 
 def list_columns(dataclass_type: type[Any], row_type: type[Base]) -> list[Any]:
     """List the columns for a dataclass's positional fields, for a query that bypasses the ORM session."""
-    return [getattr(row_type, field.name) for field in fields(dataclass_type) if not field.kw_only]
+    attributes = _map_fields_to_attributes(cast(type, dataclass_type), row_type)
+    names = (attributes.get(field.name, field.name) for field in fields(dataclass_type) if not field.kw_only)
+    return [getattr(row_type, name) for name in names]
 
 
 def build_ballot_from_row(row: BallotRow) -> Ballot:

@@ -117,7 +117,9 @@ def derive_present_state(
     ``amendments`` are its corrections and cancellations or, if it is one itself, those of ``amended_decision``.
     """
     is_cancellation = decision.kind is DecisionKind.CANCEL and not decision.stage.has_ended_early
-    cancels_in_part = is_cancellation and amended_decision is not None and decision.names < amended_decision.names
+    cancels_in_part = (
+        is_cancellation and amended_decision is not None and decision.recipient_count < amended_decision.recipient_count
+    )
     if decision.stage is not DecisionStage.ISSUED:
         return PresentState(validity=None, total_vnd=decision.total_vnd, cancels_in_part=cancels_in_part)
 
@@ -125,7 +127,9 @@ def derive_present_state(
     changed_recipients = _list_changed_recipients(decision, later_changes)
     cancelled_count = sum(recipient.is_cancelled for recipient in changed_recipients)
     if cancelled_count:
-        validity = PaperValidity.CANCELLED if cancelled_count == decision.names else PaperValidity.CANCELLED_IN_PART
+        validity = (
+            PaperValidity.CANCELLED if cancelled_count == decision.recipient_count else PaperValidity.CANCELLED_IN_PART
+        )
     else:
         validity = PaperValidity.CORRECTED if later_changes else PaperValidity.ISSUED
 

@@ -85,7 +85,7 @@ class SigningBatch:
     items: tuple[BatchItem, ...]
     """The decisions, in processing order."""
     begun_at: datetime
-    beat_at: datetime
+    heartbeat_at: datetime
     """The last heartbeat of the process that runs it."""
     stop_asked: bool = False
     ended_at: datetime | None = None
@@ -108,7 +108,7 @@ class SigningBatch:
     def get_status_at(self, at: datetime) -> SigningBatchStatus:
         if self.ended_at is not None:
             return SigningBatchStatus.STOPPED if self.pending_decision_ids else SigningBatchStatus.FINISHED
-        if at - self.beat_at > BATCH_HEARTBEAT_TIMEOUT:
+        if at - self.heartbeat_at > BATCH_HEARTBEAT_TIMEOUT:
             return SigningBatchStatus.INTERRUPTED
         return SigningBatchStatus.STOPPING if self.stop_asked else SigningBatchStatus.RUNNING
 
@@ -126,7 +126,7 @@ def create_signing_batch(
 ) -> SigningBatch:
     items = tuple(BatchItem(decision_id) for decision_id in dict.fromkeys(decision_ids))
     return SigningBatch(
-        id=batch_id, account_id=account_id, act=act, publish=publish, items=items, begun_at=at, beat_at=at
+        id=batch_id, account_id=account_id, act=act, publish=publish, items=items, begun_at=at, heartbeat_at=at
     )
 
 
@@ -156,11 +156,11 @@ def request_batch_stop(batch: SigningBatch) -> SigningBatch:
 
 
 def end_batch(batch: SigningBatch, at: datetime) -> SigningBatch:
-    return batch if batch.ended_at is not None else replace(batch, beat_at=at, ended_at=at)
+    return batch if batch.ended_at is not None else replace(batch, heartbeat_at=at, ended_at=at)
 
 
 def _replace_batch_item(batch: SigningBatch, updated_item: BatchItem, at: datetime) -> SigningBatch:
     items = tuple(
         updated_item if old_item.decision_id == updated_item.decision_id else old_item for old_item in batch.items
     )
-    return replace(batch, items=items, beat_at=at)
+    return replace(batch, items=items, heartbeat_at=at)

@@ -113,7 +113,7 @@ class BatchSigner:
             batch = mark_decision_done_in_batch(batch, decision_id, datetime.now(UTC))
 
         batch_item = next(batch_item for batch_item in batch.items if batch_item.decision_id == decision_id)
-        await run_in_threadpool(self._batches.record_item_result, batch.id, batch_item, batch.beat_at)
+        await run_in_threadpool(self._batches.record_item_result, batch.id, batch_item, batch.heartbeat_at)
         return batch
 
     def _redact_refusal(self, batch: SigningBatch, decision_id: str, error: DomainError) -> DomainError:

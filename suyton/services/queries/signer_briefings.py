@@ -191,7 +191,7 @@ def list_decision_warnings(
         facts = {
             "names": "; ".join(left_names),
             "drafted": len(stored_decision.recipients),
-            "remaining": stored_decision.names,
+            "remaining": stored_decision.recipient_count,
             "title": stored_decision.title,
         }
         yield DecisionWarning(NAMES_LEFT, "page.briefing.names_left", facts)

@@ -210,7 +210,7 @@ def test_sittings_and_decisions_are_paged_from_the_latest(database):
     listed = database.case_queries.list_decision_rows(DecisionFilter())
     assert _list_ids(listed) == ["d-2", "d-1", "d-0"]
     line = listed.items[0]
-    assert (line.honoured_name, line.names) == (drafted.honoured_name, 1)
+    assert (line.honoured_name, line.recipient_count) == (drafted.honoured_name, 1)
     assert (line.stage, line.due_at, line.dated_on) == (drafted.stage, drafted.due_at, None)
     for filters, there in (
         (DecisionFilter(drafted.award_id, drafted.stage, samples.NOW.year), 3),

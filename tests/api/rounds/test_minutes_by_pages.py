@@ -92,7 +92,7 @@ async def test_a_winners_task_outlasts_its_deadline_and_makes_no_other_case_over
     await wait_for_stage(bloc, other_winner, "acclaimed")
     with own_province.database.engine.begin() as connection:
         connection.execute(
-            update(TaskRow).filter_by(act="propose").values(until=datetime.now(HANOI) - timedelta(days=1))
+            update(TaskRow).filter_by(act="propose").values(due_at=datetime.now(HANOI) - timedelta(days=1))
         )
 
     assert not own_province.database.case_queries.list_nominations(

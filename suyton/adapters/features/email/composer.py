@@ -68,7 +68,7 @@ class EmailComposer:
             subject=subject,
             text=text,
             sent_at=now,
-            rhythm=frequency,
+            frequency=frequency,
             reported=tuple(ids_to_report),
         )
 

@@ -24,8 +24,8 @@ class SentEmail:
     subject: str
     text: str
     sent_at: datetime
-    rhythm: EmailFrequency
-    """The frequency: whether it was a morning e-mail or an immediate one."""
+    frequency: EmailFrequency
+    """Whether it was a morning e-mail or an immediate one."""
     refusal: str = ""
     """The SMTP error, if the mail server rejected it."""
     reported: tuple[str, ...] | None = None

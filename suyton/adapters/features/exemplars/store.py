@@ -209,7 +209,7 @@ def _save_exemplar_step(session: Session, step: Step[Exemplar], unit_id: str) ->
 
     if exemplar.stage is ExemplarStage.FORGOTTEN:
         erase_chain_data(session, exemplar.chain)
-        session.execute(delete(FormDraftRow).where(FormDraftRow.place.contains(exemplar.id)))
+        session.execute(delete(FormDraftRow).where(FormDraftRow.page_url.contains(exemplar.id)))
     return append_audit_entry(session, chain_head, step.entry, AuditFilterKeys(unit_id=unit_id))
 
 

@@ -186,8 +186,8 @@ def build_excess_match(excess: CaseExcess | ExcessRow) -> ExceptionMatch:
         ExceptionSource.ALLOWANCE,
         excess.at,
         f"nomination:{excess.nomination_id}",
-        allowance_size=excess.size,
-        allowance_used=excess.used,
-        allowance_per=excess.per,
+        allowance_size=excess.allowed_count,
+        allowance_used=excess.used_count,
+        allowance_per=excess.allowance_scope,
     )
     return ExceptionMatch(outline)

@@ -73,7 +73,7 @@ def find_missed_deadlines(session: Session, scope: SearchScope) -> Iterator[Audi
 
     # The open tasks add the deadlines of other types of case, and those that older entries did not record.
     tasks_query = select(TASK_COLUMNS).where(
-        TaskRow.until < period_end, ~IS_INVITATION, scope.match_chain(TaskRow.subject)
+        TaskRow.due_at < period_end, ~IS_INVITATION, scope.match_chain(TaskRow.chain)
     )
     tasks_by_deadline: dict[tuple[str, datetime], list[Task]] = {deadline: [] for deadline in waits_by_deadline}
     for task in map(build_task, session.scalars(tasks_query.order_by(TaskRow.id))):

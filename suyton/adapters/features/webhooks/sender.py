@@ -106,7 +106,7 @@ class HttpWebhookSender:
         receiver = await run_in_threadpool(self._load_active_receiver, subscription_id)
         if receiver is None:
             return SendResult.OVER
-        if receiver.rests_until and datetime.now(UTC) < receiver.rests_until:
+        if receiver.paused_until and datetime.now(UTC) < receiver.paused_until:
             return SendResult.NOTHING
         return await self._send_due_and_new_events(receiver)
 
@@ -177,7 +177,7 @@ class HttpWebhookSender:
     def _find_new_events(self, receiver: Receiver) -> tuple[OrderedEntries, set[str]]:
         """Return the receiver's next events, and the audit chains with undelivered events."""
         subscription = receiver.subscription
-        position = receiver.reached
+        position = receiver.handled_position
         if position >= self._audit_order.get_last_public_position():  # fast path: polled every second
             return OrderedEntries((), position), set()
 

@@ -65,11 +65,11 @@ class Receiver:
     """A subscription with the delivery state that the webhook sender needs."""
 
     subscription: Subscription
-    reached: int
+    handled_position: int
     """The public position up to which events were delivered or queued as unsent."""
     signing_keys: Mapping[str, str]
     """The encrypted private signing keys, by public key."""
-    rests_until: datetime | None
+    paused_until: datetime | None
     """The end of the pause that the receiver asked for with `Retry-After`."""
 
 
@@ -93,7 +93,7 @@ class Subscriptions(Queries):
 
     def get_delivery_state(self, subscription_id: str) -> Receiver:
         table = SubscriptionRow
-        query = select(table.state, table.reached, table.signing_keys, table.rests_until)
+        query = select(table.state, table.handled_position, table.signing_keys, table.paused_until)
         with self._transactions.open_read_session() as session:
             state_row = session.execute(query.where(table.id == subscription_id)).one_or_none()
             return Receiver(*require_found(state_row, "subscription", subscription_id))
@@ -119,7 +119,7 @@ class Subscriptions(Queries):
                 # The receiver gets only future events. Earlier ones are in the feed.
                 last_position = session.scalar(LAST_POSITION) or 0
                 public_position = PublicPositions.load_from_database(session).to_public_position(last_position)
-                row = SubscriptionRow(state=step.state, reached=public_position, signing_keys={})
+                row = SubscriptionRow(state=step.state, handled_position=public_position, signing_keys={})
                 # Position 0 stands for the challenge that verifies a new receiver.
                 challenge = Unsent(place=0, tag=tag, at=at, chain=case.chain, due_at=at)
                 session.add_all((row, UnsentEventRow(subscription_id=case.id, **vars(challenge))))
@@ -134,7 +134,7 @@ class Subscriptions(Queries):
                 }
                 row.signing_keys = {request.fresh_key: request.signing_key, **valid_signing_keys}
             if isinstance(request, SendAgain):
-                row.rests_until = None
+                row.paused_until = None
                 events_update = update(UnsentEventRow).where(UnsentEventRow.subscription_id == case.id)
                 session.execute(events_update.values(tries=0, due_at=at))
 
@@ -226,7 +226,7 @@ class Subscriptions(Queries):
             event_row = _get_or_add_unsent_event(session, subscription_id, event, at)
             event_row.answer = result
             if retry_after:
-                subscription_row.rests_until = at + retry_after
+                subscription_row.paused_until = at + retry_after
             if event_row.due_at and event_row.due_at <= at:
                 event_row.tries += 1
                 event_row.due_at = _schedule_retry(event_row.tries, at, retry_after)
@@ -276,5 +276,5 @@ def _build_unsent_event_delete(subscription_id: str, position: int) -> Delete:
 
 def _advance_position(session: Session, subscription_id: str, position: int) -> None:
     table = SubscriptionRow
-    statement = update(table).where(table.id == subscription_id, table.reached < position)
-    session.execute(statement.values(reached=position))
+    statement = update(table).where(table.id == subscription_id, table.handled_position < position)
+    session.execute(statement.values(handled_position=position))

@@ -42,12 +42,10 @@ class DraftEdit:
 @dataclass(frozen=True)
 class FormDraft:
     account_id: str
-    place: str
-    """The URL of the form's page."""
+    page_url: str
     act: str
     title: str
-    typed: FormFieldValues
-    """The submitted values, as (field name, value)."""
+    field_values: FormFieldValues
     papers: tuple[DocumentReference, ...]
     """The files that were uploaded with the form."""
     saved_at: datetime
@@ -72,7 +70,7 @@ class FormDrafts(Queries):
 
             columns = dataclass_to_columns(draft, FormDraftRow)
             if not insert_if_absent(session, FormDraftRow, **columns):
-                form_key = {name: columns.pop(name) for name in ("account_id", "place", "act")}
+                form_key = {name: columns.pop(name) for name in ("account_id", "page_url", "act")}
                 update_draft = (
                     update(FormDraftRow).filter_by(**form_key).where(_match_drafts_seen_by_tab(edit)).values(**columns)
                 )
@@ -88,13 +86,13 @@ class FormDrafts(Queries):
             return True
 
     def has_newer_draft(self, account_id: str, page_url: str, act: str, edit: DraftEdit) -> bool:
-        draft_query = select(FormDraftRow.act).filter_by(account_id=account_id, place=page_url, act=act)
+        draft_query = select(FormDraftRow.act).filter_by(account_id=account_id, page_url=page_url, act=act)
         with self._transactions.open_read_session() as session:
             return session.scalar(draft_query.where(~_match_drafts_seen_by_tab(edit))) is not None
 
     def delete_draft(self, account_id: str, page_url: str, act: str, edit: DraftEdit | None = None) -> None:
         """Delete a draft, unless it is newer than `edit`."""
-        form_key = {"account_id": account_id, "place": page_url, "act": act}
+        form_key = {"account_id": account_id, "page_url": page_url, "act": act}
         with self._transactions.open_write_session() as session:
             session.execute(delete(FormDraftRow).filter_by(**form_key).where(_match_drafts_seen_by_tab(edit)))
 
@@ -104,7 +102,7 @@ class FormDrafts(Queries):
             FormDraftRow.account_id == account_id, FormDraftRow.saved_at >= now - DRAFT_RETENTION
         )
         if page_url:
-            query = query.where(FormDraftRow.place == page_url)
+            query = query.where(FormDraftRow.page_url == page_url)
         return self._list_as_dataclasses(FormDraft, query.order_by(FormDraftRow.saved_at.desc()))
 
 

@@ -57,9 +57,11 @@ class AllowanceChanges:
 
     def _read_file_changes(self, pack_name: str, award_id: str, allowance_id: str) -> _Changes:
         """List when each edition of the rules files was archived, with its terms for this allowance, newest first."""
-        query = select(RulebookRow.kept_at, RulebookRow.edition, RulebookRow.sha256)
+        query = select(RulebookRow.archived_at, RulebookRow.edition, RulebookRow.sha256)
         changes: _Changes = []
-        for archived_at, edition_id, sha256 in self._session.execute(query.order_by(RulebookRow.kept_at.desc())).all():
+        for archived_at, edition_id, sha256 in self._session.execute(
+            query.order_by(RulebookRow.archived_at.desc())
+        ).all():
             if extract_pack_name(edition_id) == pack_name and is_edition_of_files(edition_id):
                 rulebook = find_archived_rulebook(self._session, edition_id, sha256)
                 award_rules = rulebook.only([award_id]).awards if rulebook else ()

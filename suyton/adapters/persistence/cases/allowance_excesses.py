@@ -31,8 +31,10 @@ from suyton.version import VERSION
 
 MAX_CHANGES = 5000
 """After more entries than this, the whole year is judged afresh."""
-_AFFECTS_ALL = EntryRow.noun.in_(("province", "unit", "history_import")) | EntryRow.tag.in_((CARRIED, JOINED, PARTED))
-_AFFECTS_SOME = EntryRow.noun.in_(("nomination", "subject", "round", "movement"))
+_AFFECTS_ALL = EntryRow.case_type.in_(("province", "unit", "history_import")) | EntryRow.tag.in_(
+    (CARRIED, JOINED, PARTED)
+)
+_AFFECTS_SOME = EntryRow.case_type.in_(("nomination", "subject", "round", "movement"))
 
 
 @dataclass(frozen=True)
@@ -45,12 +47,12 @@ class CaseExcess:
     year: int
     at: datetime
     """When the excess was explained, or else when the case was proposed."""
-    size: int
+    allowed_count: int
     """The number of awards that the allowance permits."""
-    used: int
+    used_count: int
     """The number of awards that count against it."""
-    per: str
-    """The allowance's scope: a value of `AllowanceScope`."""
+    allowance_scope: str
+    """A value of `AllowanceScope`."""
 
 
 def compute_excesses(session: Session, *conditions: ColumnElement[bool]) -> dict[str, CaseExcess]:
@@ -72,9 +74,9 @@ def compute_excesses(session: Session, *conditions: ColumnElement[bool]) -> dict
             unit_id=claim.unit_id,
             year=claim.year,
             at=explanation_times_by_case_id.get(claim.id) or claim.proposed_at or claim.stage_since,
-            size=allowance_use.size,
-            used=allowance_use.used,
-            per=allowance_use.pool.allowance.per.value,
+            allowed_count=allowance_use.size,
+            used_count=allowance_use.used,
+            allowance_scope=allowance_use.pool.allowance.per.value,
         )
         for claim, allowance_use in exceeded_uses
     }
@@ -104,7 +106,7 @@ def _read_cache_version(session: Session) -> str:
 
 def _match_cases_affected_after(session: Session, position: int) -> ColumnElement[bool]:
     """Match every case that may share an allowance with something changed after this audit log position."""
-    entry_position = AuditPositionRow.place
+    entry_position = AuditPositionRow.position
     later_entry_ids_query = select(AuditPositionRow.entry_id).where(
         or_(entry_position > position, entry_position.is_(None))
     )
@@ -208,7 +210,7 @@ class Excesses(Queries):
         with self._transactions.open_read_session() as session:
             year_row = session.get(ExcessYearRow, year)
             old_version = {"position": year_row.position, "basis": year_row.basis} if year_row else None
-            log_position = session.scalar(select(func.max(AuditPositionRow.place))) or 0
+            log_position = session.scalar(select(func.max(AuditPositionRow.position))) or 0
             new_version = {"position": log_position, "basis": _read_cache_version(session)}
             if old_version == new_version:
                 return

@@ -31,7 +31,7 @@ def store_encrypted_paper(session: Session, ballot_box: LockedBox, voter: Voter,
         ballot_box.public_key, ballot_paper_padding.serialize_padded_ballot_paper(ballot_paper, ballot_box.paper_bytes)
     )
     paper_hash = hash_encrypted_ballot_paper(ciphertext)
-    values = {"id": paper_hash, "ballot_id": ballot_box.ballot.id, "sealed": ciphertext}
+    values = {"id": paper_hash, "ballot_id": ballot_box.ballot.id, "ciphertext": ciphertext}
     session.connection().execute(_INSERT_PAPER, values)
     return paper_hash
 
@@ -44,7 +44,7 @@ def reorder_papers_by_hash(session: Session, ballot_id: str) -> None:
         session.execute(
             insert(BallotPaperRow),
             [
-                {"id": paper_hash, "ballot_id": ballot_id, "sealed": ciphertext}
+                {"id": paper_hash, "ballot_id": ballot_id, "ciphertext": ciphertext}
                 for paper_hash, ciphertext in hashes_and_ciphertexts
             ],
         )
@@ -53,7 +53,7 @@ def reorder_papers_by_hash(session: Session, ballot_id: str) -> None:
 def read_encrypted_papers(session: Session, ballot_id: str) -> dict[str, bytes]:
     """Return the encrypted papers by hash, in the order of the hashes."""
     query = select(BallotPaperRow).where(BallotPaperRow.ballot_id == ballot_id).order_by(BallotPaperRow.id)
-    return {row.id: row.sealed for row in session.scalars(query)}
+    return {row.id: row.ciphertext for row in session.scalars(query)}
 
 
 def delete_ballot_papers(session: Session, ballot_id: str) -> None:

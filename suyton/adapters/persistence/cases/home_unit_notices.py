@@ -51,4 +51,4 @@ def is_home_unit_notice_from(proposer_ids: Collection[str]) -> ColumnElement[boo
     key_prefixes = select("nomination:" + NominationRow.id + ":").where(
         NominationRow.unit_id.in_(proposer_ids), NominationRow.home_unit_id != ""
     )
-    return NoticeRow.subject.startswith("subject:") & key_without_revision.in_(key_prefixes)
+    return NoticeRow.chain.startswith("subject:") & key_without_revision.in_(key_prefixes)

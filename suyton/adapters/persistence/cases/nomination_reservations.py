@@ -50,7 +50,7 @@ def reserve_nominations(session: Session, case_type: str, holder_chain: str, nom
     cases_query = select(NominationRow.state).where(NominationRow.id.in_(sorted_ids))
     cases_by_id = {case.id: case for case in session.scalars(cases_query)}
     reservations_query = select(ReservationRow.nomination_id).where(
-        ReservationRow.nomination_id.in_(sorted_ids), ReservationRow.noun == case_type
+        ReservationRow.nomination_id.in_(sorted_ids), ReservationRow.holder_type == case_type
     )
     reserved_ids = set(session.scalars(reservations_query))
 
@@ -63,7 +63,10 @@ def reserve_nominations(session: Session, case_type: str, holder_chain: str, nom
         reserved_ids.add(nomination_id)
 
     # Other reservers hold the same locks. Failing that, the primary key forces a retry.
-    rows = [{"nomination_id": nomination_id, "noun": case_type, "holder": holder_chain} for nomination_id in sorted_ids]
+    rows = [
+        {"nomination_id": nomination_id, "holder_type": case_type, "holder_chain": holder_chain}
+        for nomination_id in sorted_ids
+    ]
     session.execute(insert(ReservationRow), rows)
 
 
@@ -74,12 +77,14 @@ def free_number_and_reserve_again(session: Session, decision: Decision) -> None:
         AchievementRewarded, InitiativeUsed: another case took what a cancelled award had used.
     """
     release_decision_number(session, decision)
-    session.execute(delete(ReservationRow).filter_by(holder=decision.chain))
+    session.execute(delete(ReservationRow).filter_by(holder_chain=decision.chain))
     lock_people(session)
     is_grant_or_submission = decision.kind.is_grant_or_forward
     for case in list_decision_nominations(session, decision):
         if is_grant_or_submission:
-            insert_if_absent(session, ReservationRow, nomination_id=case.id, noun="decision", holder=decision.chain)
+            insert_if_absent(
+                session, ReservationRow, nomination_id=case.id, holder_type="decision", holder_chain=decision.chain
+            )
         elif decision.kind is DecisionKind.CANCEL:
             for reservation in list_reserved_achievements(case):
                 reserve_achievement(session, reservation, case.id)
@@ -95,8 +100,8 @@ def release_case_reservations(session: Session, case_type: str, holder_chain: st
     unsignalled_ids = select(NominationRow.id).where(NominationRow.stage.in_((required_stage, listed_stage)))
     session.execute(
         delete(ReservationRow).where(
-            ReservationRow.holder == holder_chain,
-            ReservationRow.noun == case_type,
+            ReservationRow.holder_chain == holder_chain,
+            ReservationRow.holder_type == case_type,
             ReservationRow.nomination_id.not_in(unsignalled_ids),
         )
     )
@@ -115,7 +120,7 @@ def check_undo_not_overtaken(session: Session, before: Nomination, step: Step[No
 
 
 _DELETE_RESERVATION = delete(ReservationRow).where(
-    ReservationRow.nomination_id == bindparam("case"), ReservationRow.noun == bindparam("list")
+    ReservationRow.nomination_id == bindparam("case"), ReservationRow.holder_type == bindparam("list")
 )
 
 

@@ -32,7 +32,7 @@ from suyton.ports import Notice
 
 _NEEDS_OFFICER = or_(
     exists().where(NominationRow.id == CaseworkRow.id, ~NominationRow.is_closed),
-    exists().where(TaskRow.subject == "nomination:" + CaseworkRow.id),
+    exists().where(TaskRow.chain == "nomination:" + CaseworkRow.id),
 )
 
 

@@ -80,7 +80,7 @@ def _redact_chain(session: Session, chain: str) -> None:
     Entries from before version 1.1 were hashed as a whole, and stay as they are.
     """
     session.connection().execute(_REDACT_ENTRIES, {"of_chain": chain})
-    session.execute(delete(NoticeRow).where(NoticeRow.subject == chain))
+    session.execute(delete(NoticeRow).where(NoticeRow.chain == chain))
     session.execute(delete(StateBeforeRow).where(StateBeforeRow.chain == chain))
 
 

@@ -47,7 +47,7 @@ def _has_outdated_tasks(session: Session, round_: BlocRound, at: datetime) -> bo
     if round_.stage not in STAGES_BEFORE_ADOPTION:
         return False
     tasks = merge_alike_tasks(derive_round_tasks(session, round_, at)).values()
-    stored_rows = session.execute(select(TaskRow.act, TaskRow.scope_id, TaskRow.title).filter_by(subject=round_.chain))
+    stored_rows = session.execute(select(TaskRow.act, TaskRow.scope_id, TaskRow.title).filter_by(chain=round_.chain))
     return {(task.act, task.scope_id, task.title) for task in tasks} != set(map(tuple, stored_rows))
 
 

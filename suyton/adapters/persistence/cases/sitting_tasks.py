@@ -33,7 +33,7 @@ def derive_tasks_and_announce_tie(session: Session, sitting: Sitting, at: dateti
 
 
 def _identify_stored_tasks(session: Session, sitting: Sitting) -> set[object]:
-    query = select(TaskRow.act, TaskRow.role, TaskRow.scope_id, TaskRow.account_id).filter_by(subject=sitting.chain)
+    query = select(TaskRow.act, TaskRow.role, TaskRow.scope_id, TaskRow.account_id).filter_by(chain=sitting.chain)
     return {*map(identify_task, session.execute(query))}
 
 

@@ -12,12 +12,12 @@ from suyton.adapters.persistence.tables.audit_log import TaskRow
 from suyton.domain.task import Task, identify_task, merge_alike_tasks
 
 _TASKS = cast(Table, TaskRow.__table__)
-_FIND_TASKS = select(_TASKS).where(_TASKS.c.subject == bindparam("subject"))
+_FIND_TASKS = select(_TASKS).where(_TASKS.c.chain == bindparam("of_chain"))
 _INSERT_TASK = insert(_TASKS)
 _UPDATE_TASK = update(_TASKS).where(_TASKS.c.id == bindparam("task"))
 _DELETE_TASK = delete(_TASKS).where(_TASKS.c.id == bindparam("task"))
 _DELETE_USER_TASK = delete(TaskRow).where(
-    TaskRow.subject == bindparam("subject"),
+    TaskRow.chain == bindparam("of_chain"),
     TaskRow.scope_id == bindparam("scope"),
     TaskRow.account_id == bindparam("account"),
 )
@@ -25,7 +25,7 @@ _DELETE_USER_TASK = delete(TaskRow).where(
 
 def replace_tasks(session: Session, chain: str, tasks: Iterable[Task]) -> None:
     """Replace all tasks of a case. An existing task keeps its ``since``, so its age is not reset."""
-    stored_rows = session.execute(_FIND_TASKS, {"subject": chain}).all()
+    stored_rows = session.execute(_FIND_TASKS, {"of_chain": chain}).all()
     rows_by_key = {identify_task(row): row for row in stored_rows}
     open_tasks_by_key = merge_alike_tasks(tasks)
 
@@ -34,8 +34,8 @@ def replace_tasks(session: Session, chain: str, tasks: Iterable[Task]) -> None:
     for key, task in open_tasks_by_key.items():
         if key not in rows_by_key:
             new_tasks.append(task)
-        elif (rows_by_key[key].until, rows_by_key[key].title) != (task.until, task.title):
-            updates.append({"task": rows_by_key[key].id, "until": task.until, "title": task.title})
+        elif (rows_by_key[key].due_at, rows_by_key[key].title) != (task.until, task.title):
+            updates.append({"task": rows_by_key[key].id, "due_at": task.until, "title": task.title})
     kept_ids = {row.id for key, row in rows_by_key.items() if key in open_tasks_by_key}
     deletions = [{"task": row.id} for row in stored_rows if row.id not in kept_ids]
 
@@ -52,11 +52,11 @@ def insert_tasks(session: Session, tasks: Iterable[Task]) -> None:
         session.connection().execute(_INSERT_TASK, rows)
 
 
-def set_task_deadlines(session: Session, chain: str, until: datetime) -> None:
-    for row in session.scalars(select(TaskRow).where(TaskRow.subject == chain)):
-        row.until = until
+def set_task_deadlines(session: Session, chain: str, due_at: datetime) -> None:
+    for row in session.scalars(select(TaskRow).where(TaskRow.chain == chain)):
+        row.due_at = due_at
 
 
 def delete_user_task(session: Session, chain: str, scope_id: str, account_id: str) -> None:
-    task_key = {"subject": chain, "scope": scope_id, "account": account_id}
+    task_key = {"of_chain": chain, "scope": scope_id, "account": account_id}
     session.connection().execute(_DELETE_USER_TASK, task_key)

@@ -48,12 +48,12 @@ class TaskWatch(Queries):
     """Records each missed deadline, and each task whose time has come, once however many processes watch."""
 
     def record_time_events(self, now: datetime) -> None:
-        is_watched = extract_case_type(TaskRow.subject).in_(CASE_TYPES_WITH_WAITS) & ~IS_INVITATION
-        self._record_new_events(DEADLINE_MISSED_TAG, is_watched & (TaskRow.until < now), now)
+        is_watched = extract_case_type(TaskRow.chain).in_(CASE_TYPES_WITH_WAITS) & ~IS_INVITATION
+        self._record_new_events(DEADLINE_MISSED_TAG, is_watched & (TaskRow.due_at < now), now)
         self._record_new_events(TASK_READY_TAG, match_tasks_whose_time_has_come(now), now)
 
     def _record_new_events(self, tag: str, condition: ColumnElement[bool], now: datetime) -> None:
-        task_chains_query = select(TASK_CHAIN_PREFIX + TaskRow.subject).where(condition)
+        task_chains_query = select(TASK_CHAIN_PREFIX + TaskRow.chain).where(condition)
         entries_query = select(EntryRow.chain, EntryRow.key).where(EntryRow.chain.in_(task_chains_query))
         with self._transactions.open_read_session() as session:
             recorded_keys = {(get_case_chain(chain), key) for chain, key in session.execute(entries_query)}
@@ -62,12 +62,12 @@ class TaskWatch(Queries):
         for chain in sorted({chain for chain, _ in new_keys}):
             with self._transactions.open_write_session() as session:
                 lock_chain_head(session, chain)  # an act may have ended the tasks meanwhile
-                _record_once(session, tag, condition & (TaskRow.subject == chain), now)
+                _record_once(session, tag, condition & (TaskRow.chain == chain), now)
 
 
 def record_missed_deadlines(session: Session, chain: str, at: datetime) -> None:
     """Record a case's missed deadlines before its tasks are replaced, in case the watch has not seen them yet."""
-    _record_once(session, DEADLINE_MISSED_TAG, (TaskRow.subject == chain) & (TaskRow.until < at) & ~IS_INVITATION, at)
+    _record_once(session, DEADLINE_MISSED_TAG, (TaskRow.chain == chain) & (TaskRow.due_at < at) & ~IS_INVITATION, at)
 
 
 def replace_tasks_without_act(session: Session, chain: str, tasks: Sequence[Task], at: datetime) -> None:
@@ -109,7 +109,9 @@ def _record_once(session: Session, tag: str, condition: ColumnElement[bool], at:
 def _append(session: Session, chain: str, *, tag: str, key: str, tasks: Sequence[Task], at: datetime) -> None:
     last_entry_query = select(EntryRow).filter_by(chain=chain).order_by(EntryRow.sequence.desc()).limit(1)
     last_entry = session.scalars(last_entry_query).one()
-    unit_id = last_entry.unit_id if last_entry.noun == "nomination" else None  # a round's entry has its author's unit
+    unit_id = (
+        last_entry.unit_id if last_entry.case_type == "nomination" else None
+    )  # a round's entry has its author's unit
     filter_keys = AuditFilterKeys(unit_id, last_entry.bloc_id, last_entry.award_id)
 
     entry = build_task_chain_entry(chain, last_entry.stage_to, tag=tag, key=key, tasks=tasks, at=at)

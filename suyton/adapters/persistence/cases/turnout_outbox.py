@@ -24,7 +24,7 @@ class TurnoutUpdate:
 
 
 _QUEUE_TURNOUT = insert(TurnoutRow).from_select(
-    ["workflow_id", "ballot_id", "cast", "roll"],
+    ["workflow_id", "ballot_id", "vote_count", "voter_count"],
     select(
         bindparam("workflow", type_=Text()),
         bindparam("ballot", type_=Text()),
@@ -47,7 +47,10 @@ class TurnoutOutbox(Queries):
 
     def list_pending_updates(self, limit: int) -> tuple[TurnoutUpdate, ...]:
         rows = self._fetch_rows(_PENDING, limit=limit)
-        return tuple(TurnoutUpdate(row.id, row.workflow_id, Turnout(row.ballot_id, row.cast, row.roll)) for row in rows)
+        return tuple(
+            TurnoutUpdate(row.id, row.workflow_id, Turnout(row.ballot_id, row.vote_count, row.voter_count))
+            for row in rows
+        )
 
     def delete_sent_updates(self, ids: Sequence[int]) -> None:
         with self._transactions.open_write_session() as session:

@@ -432,9 +432,9 @@ def _read_progress(session: Session, nomination_ids: Collection[str]) -> dict[st
         select(nomination_table.id, nomination_table.stage, nomination_table.decision_number, DecisionRow.stage)
         .outerjoin(
             reservation_table,
-            (reservation_table.nomination_id == nomination_table.id) & (reservation_table.noun == "decision"),
+            (reservation_table.nomination_id == nomination_table.id) & (reservation_table.holder_type == "decision"),
         )
-        .outerjoin(DecisionRow, reservation_table.holder == "decision:" + DecisionRow.id)
+        .outerjoin(DecisionRow, reservation_table.holder_chain == "decision:" + DecisionRow.id)
         .where(nomination_table.id.in_(nomination_ids))
     )
 

@@ -105,7 +105,7 @@ def _choose_golden_numbers(
         missing_error.concerns = ("golden_number",)
         raise missing_error
 
-    recipient_count = decision.names
+    recipient_count = decision.recipient_count
     numbers = [*islice(_iter_free_numbers(session, series, typed_number or last_number + 1), recipient_count)]
     if typed_number and numbers[0] != typed_number:
         error: DomainError = NumberTaken(number=format_decision_number(typed_number, series.symbol))
@@ -125,7 +125,7 @@ def _choose_numbers_in_other_year(
         old_numbers
     ):
         return old_numbers
-    recipient_count = decision.names
+    recipient_count = decision.recipient_count
     return [*islice(_iter_free_numbers(session, series, last_number + 1), recipient_count)]
 
 
@@ -141,10 +141,10 @@ def _list_taken_numbers(session: Session, series: NumberSeries, first_number: in
 
 def _lock_number_series(session: Session, series: NumberSeries) -> int:
     """Lock the series until the transaction ends, and return its last number."""
-    insert_if_absent(session, DecisionNumberRow, **asdict(series), last=0)
+    insert_if_absent(session, DecisionNumberRow, **asdict(series), last_number=0)
     no_op_update = update(DecisionNumberRow).filter_by(**asdict(series))
-    no_op_update = no_op_update.values(last=DecisionNumberRow.last)
-    last_number = session.execute(no_op_update.returning(DecisionNumberRow.last)).scalar_one()
+    no_op_update = no_op_update.values(last_number=DecisionNumberRow.last_number)
+    last_number = session.execute(no_op_update.returning(DecisionNumberRow.last_number)).scalar_one()
     return _find_last_number_including_legacy(session, series, last_number)
 
 
@@ -161,13 +161,14 @@ def _find_last_number_including_legacy(session: Session, series: NumberSeries, l
         table.kind == DecisionKind.GRANT,
         table.stage.in_([stage for stage in DecisionStage if stage.has_number]),
         or_(is_in_year, table.dated_on.is_(None)),
-        table.names > last_number,
+        table.recipient_count > last_number,
     )
     unnumbered_grants = (
         grant for grant in session.scalars(longer_grants_query) if not grant.current_recipients[0].golden_number
     )
     return max(
-        (grant.names for grant in unnumbered_grants if _find_golden_book_series(grant) == series), default=last_number
+        (grant.recipient_count for grant in unnumbered_grants if _find_golden_book_series(grant) == series),
+        default=last_number,
     )
 
 

@@ -29,8 +29,8 @@ def release_decision_number(session: Session, decision: Decision) -> None:
     # After an annulment a signed sheet may bear the number, and is still to be entered.
     if not decision.is_on_paper:
         series = NumberSeries(row.province_id, row.year, row.symbol)
-        update_if_last = update(DecisionNumberRow).filter_by(**asdict(series), last=row.number)
-        session.execute(update_if_last.values(last=_at_least_floor(row.number - 1)))
+        update_if_last = update(DecisionNumberRow).filter_by(**asdict(series), last_number=row.number)
+        session.execute(update_if_last.values(last_number=_at_least_floor(row.number - 1)))
     session.delete(row)
 
 
@@ -44,8 +44,8 @@ def peek_next_number(session: Session, series: NumberSeries) -> int:
 def set_next_number_of_series(session: Session, series: NumberSeries, number: int) -> None:
     """Make ``number`` the next number of the series; raise NumberTaken if it was already assigned."""
     series_key = asdict(series)
-    insert_if_absent(session, DecisionNumberRow, **series_key, last=0)
-    session.execute(update(DecisionNumberRow).filter_by(**series_key).values(last=number - 1, floor=number - 1))
+    insert_if_absent(session, DecisionNumberRow, **series_key, last_number=0)
+    session.execute(update(DecisionNumberRow).filter_by(**series_key).values(last_number=number - 1, floor=number - 1))
     # Checked after the update, whose row lock keeps others from giving a number meanwhile.
     if session.get(NumberGivenRow, (*series_key.values(), number)):
         raise errors.NumberTaken(number=format_decision_number(number, series.symbol))
@@ -53,14 +53,16 @@ def set_next_number_of_series(session: Session, series: NumberSeries, number: in
 
 def keep_numbers_taken(session: Session, series: NumberSeries, last_number: int) -> None:
     """Keep the series above ``last_number``, up to which its numbers stand on papers that the database has lost."""
-    insert_if_absent(session, DecisionNumberRow, **asdict(series), last=0)
+    insert_if_absent(session, DecisionNumberRow, **asdict(series), last_number=0)
     update_series = update(DecisionNumberRow).filter_by(**asdict(series))
     session.execute(update_series.values(floor=_at_least_floor(last_number)))
-    session.execute(update_series.where(DecisionNumberRow.last < last_number).values(last=last_number))
+    session.execute(update_series.where(DecisionNumberRow.last_number < last_number).values(last_number=last_number))
 
 
 def set_last_number(session: Session, series: NumberSeries, last_number: int) -> None:
-    session.execute(update(DecisionNumberRow).filter_by(**asdict(series)).values(last=_at_least_floor(last_number)))
+    session.execute(
+        update(DecisionNumberRow).filter_by(**asdict(series)).values(last_number=_at_least_floor(last_number))
+    )
 
 
 def _at_least_floor(number: int) -> ColumnElement[int]:
@@ -74,7 +76,7 @@ def continue_series_from_highest(session: Session, series: NumberSeries, minimum
 
 
 def read_last_number_of_series(session: Session, series: NumberSeries) -> int:
-    query = select(DecisionNumberRow.last).filter_by(**asdict(series))
+    query = select(DecisionNumberRow.last_number).filter_by(**asdict(series))
     return session.scalar(query) or 0
 
 
@@ -84,10 +86,12 @@ def allocate_number(session: Session, series: NumberSeries, holder_id: str, requ
     The series continues from that number or from its floor. A rollback frees the number, so a failure leaves no gap.
     """
     series_key = asdict(series)
-    insert_if_absent(session, DecisionNumberRow, **series_key, last=0)
+    insert_if_absent(session, DecisionNumberRow, **series_key, last_number=0)
     update_series = update(DecisionNumberRow).filter_by(**series_key)
     # Write before reading, so that concurrent callers wait at the row lock.
-    increment = update_series.values(last=DecisionNumberRow.last + 1).returning(DecisionNumberRow.last)
+    increment = update_series.values(last_number=DecisionNumberRow.last_number + 1).returning(
+        DecisionNumberRow.last_number
+    )
     next_number = session.execute(increment).scalar_one()
 
     number = requested_number or next_number

@@ -25,7 +25,7 @@ class PrizeQueries(Queries):
         """Sum what `map_prizes` returns, without reading the names of a decision whose recipients all match."""
         table = choose_current_or_past_table(filters)
         match_counts_query = select(table.decision_id, func.count()).where(*build_nomination_conditions(filters, table))
-        do_all_recipients_match = tuple_(DecisionRow.id, DecisionRow.names).in_(
+        do_all_recipients_match = tuple_(DecisionRow.id, DecisionRow.recipient_count).in_(
             match_counts_query.group_by(table.decision_id)
         )
         whole_decisions_sum_query = select(func.sum(DecisionRow.total_vnd)).where(

@@ -61,12 +61,12 @@ class SigningBatches(Queries):
         )
         with self._transactions.open_write_session() as session:
             session.execute(update_item)
-            session.execute(_build_batch_update(batch_id).values(beat_at=at))
+            session.execute(_build_batch_update(batch_id).values(heartbeat_at=at))
 
     def record_heartbeat(self, batch_id: str, at: datetime) -> bool:
         """Record a heartbeat of the batch's process, and return whether a stop was requested."""
         with self._transactions.open_write_session() as session:
-            statement = _build_batch_update(batch_id).values(beat_at=at).returning(SigningBatchRow.stop_asked)
+            statement = _build_batch_update(batch_id).values(heartbeat_at=at).returning(SigningBatchRow.stop_asked)
             return session.execute(statement).scalar_one()
 
     def request_stop(self, batch_id: str) -> None:
@@ -79,7 +79,7 @@ class SigningBatches(Queries):
         """Record that the batch has ended, keeping an earlier end time."""
         with self._transactions.open_write_session() as session:
             update_if_running = _build_batch_update(batch_id).where(SigningBatchRow.ended_at.is_(None))
-            session.execute(update_if_running.values(beat_at=at, ended_at=at))
+            session.execute(update_if_running.values(heartbeat_at=at, ended_at=at))
 
 
 def _build_batch_update(batch_id: str) -> Update:

@@ -38,7 +38,7 @@ def list_unconfirmed_series(session: Session, province_id: str) -> list[str]:
 
 def list_series_behind_restore(session: Session, province_id: str) -> list[str]:
     """List the kinds of series that may have given numbers since the backup. The clerk has a task for each."""
-    query = select(TaskRow.title).filter_by(subject=f"province:{province_id}", act=ProvinceAct.CONTINUE_NUMBERS)
+    query = select(TaskRow.title).filter_by(chain=f"province:{province_id}", act=ProvinceAct.CONTINUE_NUMBERS)
     return [*session.scalars(query.order_by(TaskRow.id))]
 
 
@@ -73,5 +73,5 @@ def confirm_series(session: Session, series: NumberSeries, next_number: int) -> 
     if next_number <= (last_number := read_last_number_of_series(session, series)):
         raise NumberTaken(number=format_decision_number(last_number, series.symbol), variant="before_backup")
 
-    tasks = delete(TaskRow).filter_by(subject=f"province:{series.province_id}", act=ProvinceAct.CONTINUE_NUMBERS)
+    tasks = delete(TaskRow).filter_by(chain=f"province:{series.province_id}", act=ProvinceAct.CONTINUE_NUMBERS)
     session.execute(tasks.filter_by(title=series_kind))

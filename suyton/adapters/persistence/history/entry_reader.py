@@ -147,7 +147,7 @@ def _redact_entries_for_reader(
         is_provincial_reader = visibility.reads_everything or visibility.is_provincial_staff
         if row.facts.get("fact_kind") == FactKind.DISCIPLINE and not is_provincial_reader:
             return redact_entry_for_other_units(sealed_entry)  # A unit sees discipline on the subject's record instead.
-        if row.noun != "nomination" or visibility.reads_everything:
+        if row.case_type != "nomination" or visibility.reads_everything:
             return sealed_entry
         if row.unit_id not in visibility.unit_ids:
             return redact_entry_for_other_units(sealed_entry)
@@ -173,7 +173,9 @@ def build_task_visibility(
 def _find_verdicts_on_hidden_records(session: Session, visibility: Visibility, rows: Iterable[EntryRow]) -> set[str]:
     """Find the chains of the appraised nominations whose nominee's record is kept by a unit hidden from the reader."""
     appraised_ids = {
-        row.chain.removeprefix("nomination:") for row in rows if row.noun == "nomination" and "verdict" in row.facts
+        row.chain.removeprefix("nomination:")
+        for row in rows
+        if row.case_type == "nomination" and "verdict" in row.facts
     }
     if not appraised_ids or visibility.reads_everything or visibility.is_provincial_staff:
         return set()

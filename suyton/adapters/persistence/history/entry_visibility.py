@@ -35,11 +35,11 @@ from suyton.domain.round.state import split_round_id
 from suyton.domain.waits.derivation import CASE_TYPES_WITH_WAITS
 from suyton.domain.waits.recorded_tasks import TASK_CHAIN_PREFIX, TASK_CHAIN_TYPE
 
-IS_ON_TASK_CHAIN = EntryRow.noun == TASK_CHAIN_TYPE
+IS_ON_TASK_CHAIN = EntryRow.case_type == TASK_CHAIN_TYPE
 CASE_CHAIN = case((IS_ON_TASK_CHAIN, func.substr(EntryRow.chain, len(TASK_CHAIN_PREFIX) + 1)), else_=EntryRow.chain)
 """The case of an entry, also of one on a task chain."""
 CASE_TYPE = case(
-    (~IS_ON_TASK_CHAIN, EntryRow.noun),
+    (~IS_ON_TASK_CHAIN, EntryRow.case_type),
     *(
         (EntryRow.chain.startswith(f"{TASK_CHAIN_PREFIX}{case_type}:"), case_type)
         for case_type in CASE_TYPES_WITH_WAITS
@@ -71,7 +71,9 @@ def _build_round_entry_condition(round_ids: Collection[str]) -> ColumnElement[bo
     bloc_years = [split_round_id(round_id) for round_id in round_ids]
     entry_year = cast(func.substr(CASE_ID, 1, 4), Text)
     is_of_round = tuple_(entry_year, EntryRow.bloc_id).in_([(str(year), bloc_id) for year, bloc_id in bloc_years])
-    return and_(EntryRow.bloc_id.in_({bloc_id for _, bloc_id in bloc_years}), or_(EntryRow.noun == "bloc", is_of_round))
+    return and_(
+        EntryRow.bloc_id.in_({bloc_id for _, bloc_id in bloc_years}), or_(EntryRow.case_type == "bloc", is_of_round)
+    )
 
 
 def _build_provincial_entry_filter(visibility: Visibility) -> ColumnElement[bool]:
@@ -88,7 +90,7 @@ def select_provincial_chains(visibility: Visibility) -> CompoundSelect[tuple[str
     tables_by_type = STATE_ROWS | {"assignment": AssignmentRow}
     standing_body_ids_query = select(ProvinceRow.standing_body_id).where(ProvinceRow.id.in_(visibility.province_ids))
     entry_table = aliased(EntryRow)
-    account_entry_conditions = entry_table.noun == "account", entry_table.scope_id.in_(visibility.province_ids)
+    account_entry_conditions = entry_table.case_type == "account", entry_table.scope_id.in_(visibility.province_ids)
     chain_queries = [
         select(literal(f"{case_type}:").concat(table.id)).where(table.province_id.in_(visibility.province_ids))
         for case_type, table in tables_by_type.items()
@@ -114,6 +116,6 @@ def select_provincial_chains(visibility: Visibility) -> CompoundSelect[tuple[str
         select(literal("account:").concat(select_visible_account_ids(visibility).subquery().c.account_id)),
         select(entry_table.chain).where(*account_entry_conditions),
         select(entry_table.chain).where(
-            entry_table.noun == "casework", entry_table.scope_id.in_(standing_body_ids_query)
+            entry_table.case_type == "casework", entry_table.scope_id.in_(standing_body_ids_query)
         ),
     )

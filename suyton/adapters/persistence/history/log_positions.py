@@ -40,16 +40,18 @@ _LOCK = 0x5375594F72646572
 
 BATCH_SIZE = 5_000
 
-_POSITION = cast("InstrumentedAttribute[int]", AuditPositionRow.place)
+_POSITION = cast("InstrumentedAttribute[int]", AuditPositionRow.position)
 """The position column typed as non-null, for queries on entries that have one."""
 
-LAST_POSITION = select(func.max(AuditPositionRow.place))
+LAST_POSITION = select(func.max(AuditPositionRow.position))
 _ASSIGN_POSITION = (
-    update(AuditPositionRow).where(AuditPositionRow.entry_id == bindparam("of_entry")).values(place=bindparam("given"))
+    update(AuditPositionRow)
+    .where(AuditPositionRow.entry_id == bindparam("of_entry"))
+    .values(position=bindparam("given"))
 )
 _SELECT_UNASSIGNED = (
     select(AuditPositionRow.entry_id)
-    .where(AuditPositionRow.place.is_(None))
+    .where(AuditPositionRow.position.is_(None))
     .order_by(AuditPositionRow.entry_id)
     .limit(BATCH_SIZE)
 )
@@ -68,7 +70,7 @@ class PublicPositions:
 
     @classmethod
     def load_from_database(cls, session: Session) -> Self:
-        query = select(RestoreRow.place, RestoreRow.skipped).order_by(RestoreRow.place.desc())
+        query = select(RestoreRow.last_position, RestoreRow.position_offset).order_by(RestoreRow.last_position.desc())
         return cls(tuple((position, skip_count) for position, skip_count in session.execute(query)))
 
     def to_public_position(self, position: int) -> int:
@@ -98,7 +100,7 @@ def skip_published_positions(session: Session, copied_at: datetime, last_publish
             1, int(time_since_copy.total_seconds())
         )
     if last_published_position >= next_public_position:
-        session.merge(RestoreRow(place=last_position, skipped=last_published_position - last_position))
+        session.merge(RestoreRow(last_position=last_position, position_offset=last_published_position - last_position))
 
 
 @dataclass(frozen=True)
@@ -161,8 +163,8 @@ class AuditLogOrder(Queries):
         query = (
             select(_POSITION, EntryRow)
             .join(EntryRow, EntryRow.id == AuditPositionRow.entry_id)
-            .where(AuditPositionRow.place > position, *([EntryRow.chain == chain] if chain else ()))
-            .order_by(AuditPositionRow.place)
+            .where(AuditPositionRow.position > position, *([EntryRow.chain == chain] if chain else ()))
+            .order_by(AuditPositionRow.position)
             .limit(limit)
         )
         return tuple(
@@ -187,9 +189,9 @@ class AuditLogOrder(Queries):
         columns_query = select(_POSITION, EntryRow.tag, EntryRow.at, EntryRow.chain)
         query = (
             columns_query.join(EntryRow, EntryRow.id == AuditPositionRow.entry_id)
-            .where(AuditPositionRow.place > start_position, AuditPositionRow.place <= end_position)
+            .where(AuditPositionRow.position > start_position, AuditPositionRow.position <= end_position)
             .where(*build_audit_filter_conditions(filters))
-            .order_by(AuditPositionRow.place)
+            .order_by(AuditPositionRow.position)
             .limit(limit)
         )
         entries = tuple(
@@ -212,12 +214,12 @@ class AuditLogOrder(Queries):
 
         chains = {entry.chain for entry in case_entries}
         with self._transactions.open_read_session() as session:
-            rows_by_place = _read_rows_by_place(session, case_entries)
+            rows_by_position = _read_rows_by_position(session, case_entries)
             changes_by_entry_id = read_task_changes(session, chains)
             other_province_chains = find_other_province_decisions(session, visibility, chains)
 
         for entry in case_entries:
-            if row := rows_by_place.get(entry.place):
+            if row := rows_by_position.get(entry.place):
                 is_visible = build_task_visibility(visibility, entry.chain, row.unit_id, other_province_chains)
                 changes_by_entry[entry] = changes_by_entry_id[row.id].keep_tasks(is_visible)
         return changes_by_entry
@@ -227,10 +229,10 @@ class AuditLogOrder(Queries):
         if not changes_by_entry:
             return ()
         with self._transactions.open_read_session() as session:
-            rows_by_place = _read_rows_by_place(session, changes_by_entry)
+            rows_by_position = _read_rows_by_position(session, changes_by_entry)
 
         def build_event(entry: OrderedEntry, changes: TaskChanges) -> Event:
-            row = rows_by_place.get(entry.place)  # a webhook's challenge has none
+            row = rows_by_position.get(entry.place)  # a webhook's challenge has none
             stage = row.stage_to if row else ""
             return Event(
                 place=entry.place,
@@ -265,11 +267,13 @@ def _select_entry_at_position(session: Session, public_position: int) -> Select[
     return (
         select(EntryRow)
         .join(AuditPositionRow, EntryRow.id == AuditPositionRow.entry_id)
-        .where(AuditPositionRow.place == position)
+        .where(AuditPositionRow.position == position)
     )
 
 
-def _read_rows_by_place(session: Session, entries: Iterable[OrderedEntry]) -> dict[int, Row[int, int, str, str | None]]:
+def _read_rows_by_position(
+    session: Session, entries: Iterable[OrderedEntry]
+) -> dict[int, Row[int, int, str, str | None]]:
     public_positions = PublicPositions.load_from_database(session)
     positions = [public_positions.to_internal_position(entry.place) for entry in entries]
     query = (
@@ -277,4 +281,4 @@ def _read_rows_by_place(session: Session, entries: Iterable[OrderedEntry]) -> di
         .join(EntryRow, EntryRow.id == AuditPositionRow.entry_id)
         .where(_POSITION.in_(positions))
     )
-    return {public_positions.to_public_position(row.place): row for row in session.execute(query)}
+    return {public_positions.to_public_position(row.position): row for row in session.execute(query)}

@@ -64,8 +64,8 @@ def find_false_notices(snapshot: Snapshot, cases: Iterable[Announced]) -> Iterat
 
 
 def read_sent_notices(session: Session, chains: Collection[str]) -> Mapping[str, list[Notice]]:
-    rows = session.scalars(select(NoticeRow).where(NoticeRow.subject.in_(chains)).order_by(NoticeRow.id))
-    return group_by_key((row.subject, from_row(row, Notice)) for row in rows)
+    rows = session.scalars(select(NoticeRow).where(NoticeRow.chain.in_(chains)).order_by(NoticeRow.id))
+    return group_by_key((row.chain, from_row(row, Notice)) for row in rows)
 
 
 def read_cases_by_id(session: Session, state_type: type[T], ids: Collection[str]) -> dict[str, T]:
@@ -87,16 +87,16 @@ def read_case_states(session: Session, state_type: type[T], *conditions: ColumnE
 
 
 def read_tasks_by_chain(session: Session, chains: Collection[str]) -> Mapping[str, list[Task]]:
-    rows = session.scalars(select(TaskRow).where(TaskRow.subject.in_(chains)))
-    return group_by_key((row.subject, from_row(row, Task)) for row in rows)
+    rows = session.scalars(select(TaskRow).where(TaskRow.chain.in_(chains)))
+    return group_by_key((row.chain, from_row(row, Task)) for row in rows)
 
 
 def read_notices_by_chain(session: Session, chains: Collection[str], role: Role) -> Mapping[str, list[SentNotice]]:
     table = NoticeRow
-    # The role is compared here: SQLite would prefer its index to the one on the subject.
-    query = select(table.subject, table.role, table.code, table.at, table.facts).where(table.subject.in_(chains))
+    # The role is compared here: SQLite would prefer its index to the one on the chain.
+    query = select(table.chain, table.role, table.code, table.at, table.facts).where(table.chain.in_(chains))
     return group_by_key(
-        (notice.subject, SentNotice(notice.code, notice.at, notice.facts.get("number", "")))
+        (notice.chain, SentNotice(notice.code, notice.at, notice.facts.get("number", "")))
         for notice in session.execute(query)
         if notice.role is role
     )

@@ -55,7 +55,7 @@ def read_wage_tables(session: Session) -> list[WageTable]:
     Of rule packs that were stored at the same time, only the longest table is kept, since it is the newest.
     """
     content = type_coerce(RulebookRow.content, JSON)
-    query = select(RulebookRow.kept_at, content["base_wages"], content["prize_rounding"])
+    query = select(RulebookRow.archived_at, content["base_wages"], content["prize_rounding"])
     adapter = get_type_adapter(tuple[BaseWage, ...])
     tables = [
         WageTable(archived_at, adapter.validate_python(wages_json), rounding)

@@ -38,7 +38,7 @@ _LISTS_THAT_MAY_OWE = union(
         or_(~DecisionRow.is_closed, DecisionRow.kind.in_((DecisionKind.CORRECT, DecisionKind.CANCEL)))
     ),
     select(EntryRow.chain).where(EntryRow.tag.in_((ENTRY_ANNULLED, ENTRY_CORRECTED))),
-    select(ReservationRow.holder),
+    select(ReservationRow.holder_chain),
 )
 
 
@@ -113,7 +113,7 @@ def _list_unsent_messages(session: Session, case: ListCase) -> list[Message]:
         rulebook = find_archived_rulebook(session, case.pack_id, case.pack_sha256)
         unsent_acts = upgrade_message_recovery.list_unsent_acts_of_round(case, nominations, since_changed_ids, rulebook)
     else:
-        reserved_ids = set(session.scalars(select(ReservationRow.nomination_id).filter_by(holder=case.chain)))
+        reserved_ids = set(session.scalars(select(ReservationRow.nomination_id).filter_by(holder_chain=case.chain)))
         listed_items = case.all_items if isinstance(case, Sitting) else case.recipients
         nominations = _read_nominations(
             session, NominationRow.id.in_({*reserved_ids, *(listed_item.nomination_id for listed_item in listed_items)})

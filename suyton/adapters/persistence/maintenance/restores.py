@@ -56,7 +56,7 @@ MAX_RECENT_ENTRIES = 200_000
 
 DECISION_LOST = "decision_lost"
 
-_IS_RESTORE_TASK = TaskRow.subject.startswith("province:")
+_IS_RESTORE_TASK = TaskRow.chain.startswith("province:")
 
 
 @dataclass(frozen=True)
@@ -102,7 +102,7 @@ class Restores(Queries):
                 AssignmentRow.valid_to.is_(None) | (AssignmentRow.valid_to > at)
             )
             certificates_query = select(CertificateRow.fingerprint, CertificateRow.holder).filter_by(unbound_at=None)
-            notices_query = select(NoticeRow).filter_by(subject=LOST_SUBJECT, code=DECISION_LOST)
+            notices_query = select(NoticeRow).filter_by(chain=LOST_SUBJECT, code=DECISION_LOST)
             return RestoreSnapshot(
                 recent_entry_hashes=tuple(entry.hash for entry in entries),
                 recent_decisions=_read_numbered_decisions(session, first_entry_id=entries[-1].id if entries else 0),
@@ -204,7 +204,7 @@ def _read_numbered_decisions(session: Session, first_entry_id: int) -> tuple[Dec
 
 def _read_last_numbers(session: Session) -> dict[NumberSeries, int]:
     table = DecisionNumberRow
-    rows = session.execute(select(table.province_id, table.year, table.symbol, table.last))
+    rows = session.execute(select(table.province_id, table.year, table.symbol, table.last_number))
     return {NumberSeries(province_id, year, symbol): last_number for province_id, year, symbol, last_number in rows}
 
 

@@ -55,7 +55,7 @@ class ScheduledJobs(Queries):
 
     def find_installation_time(self) -> datetime | None:
         """Return when the first `suyton migrate` stored its rule packs."""
-        return self._find_first_value(select(func.min(RulebookRow.kept_at)))
+        return self._find_first_value(select(func.min(RulebookRow.archived_at)))
 
     def has_province(self) -> bool:
         """Return whether there is anything to back up, in a database of any version."""
@@ -65,7 +65,7 @@ class ScheduledJobs(Queries):
         """Give each province's administrators one notice per current problem, and delete notices of solved ones."""
         codes = set(problem_codes)
         now = datetime.now(UTC)
-        is_service_notice = NoticeRow.subject == SERVICE_SUBJECT
+        is_service_notice = NoticeRow.chain == SERVICE_SUBJECT
         if not codes and not self._find_first_value(select(NoticeRow.id).where(is_service_notice)):
             return
 

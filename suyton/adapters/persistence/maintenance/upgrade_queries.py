@@ -53,7 +53,7 @@ def read_stored_rule_use(engine: Engine) -> StoredRuleUse:
         open_case_round_ids_query = select(NominationRow.round_id).where(NominationRow.stage.not_in(CLOSED_STAGES))
         rounds_query = select(RoundRow.state).where(~RoundRow.is_closed | RoundRow.id.in_(open_case_round_ids_query))
         edition_queries = (select(table.pack_id, table.pack_sha256).distinct() for table in (NominationRow, RoundRow))
-        rulebooks = session.scalars(select(RulebookRow.content).order_by(RulebookRow.kept_at))
+        rulebooks = session.scalars(select(RulebookRow.content).order_by(RulebookRow.archived_at))
         attestations_query = select(FactRow.content["what"].as_string()).where(
             FactRow.kind == FactKind.ATTESTATION, FactRow.standing != FactStanding.STRUCK
         )

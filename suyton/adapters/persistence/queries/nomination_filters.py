@@ -194,7 +194,7 @@ def _build_non_count_table_filters(filters: NominationFilter, table: type[Nomina
         conditions.append(~match_nominations_due_before(filters, table, filters.due_from))
     if filters.awaited_actor_and_time is not None:
         actor, at = filters.awaited_actor_and_time
-        task_chains_query = select(TaskRow.subject).where(build_recipient_filter(actor, at, TaskRow))
+        task_chains_query = select(TaskRow.chain).where(build_recipient_filter(actor, at, TaskRow))
         conditions.append(literal("nomination:").concat(table.id).in_(task_chains_query))
     conditions += _build_officer_conditions(table, *filters.officer) if filters.officer else []
 

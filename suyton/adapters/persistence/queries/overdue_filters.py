@@ -12,7 +12,7 @@ from suyton.domain.nomination.procedure import IN_ROUND_STAGES, NominationStage
 
 def match_due_before(table: type[NominationRow], time: datetime, *, is_staff: bool) -> ColumnElement[bool]:
     """Match today's nominations that wait for a task which is due before this time."""
-    due_chains_query = select(TaskRow.subject).where(TaskRow.until < time, ~IS_INVITATION)
+    due_chains_query = select(TaskRow.chain).where(TaskRow.due_at < time, ~IS_INVITATION)
     return or_(table.due_at < time, _build_awaited_chain(table, is_staff=is_staff).in_(due_chains_query))
 
 
@@ -20,8 +20,8 @@ def select_earliest_deadline(*, is_staff: bool) -> ColumnElement[datetime | None
     """Select the earliest deadline of a nomination and of the round, sitting or decision that it waits for."""
     own_deadline = NominationRow.due_at
     chain = _build_awaited_chain(NominationRow, is_staff=is_staff)
-    earlier_deadline = select(func.min(TaskRow.until)).where(
-        TaskRow.subject == chain, TaskRow.until < own_deadline, ~IS_INVITATION
+    earlier_deadline = select(func.min(TaskRow.due_at)).where(
+        TaskRow.chain == chain, TaskRow.due_at < own_deadline, ~IS_INVITATION
     )
     # Most nominations are closed, and skip the subquery.
     deadline = case(

@@ -28,7 +28,7 @@ CASE_TYPES: dict[str, tuple[type[CaseRow], type]] = {
 }
 BATCH_SIZE = 500
 
-_NOT_COMPARED = {"state", "drawn_revision", "derived_by"}
+_NOT_COMPARED = {"state", "derived_from_revision", "derived_by"}
 
 
 def find_differing_column(stored_row: CaseRow, state: Any) -> str | None:

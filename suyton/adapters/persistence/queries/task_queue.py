@@ -67,13 +67,13 @@ class TodoCategory:
         return all(required_value in ("", False, value) for required_value, value in pairs)
 
 
-_TASK_NOMINATION_ID = func.substr(TaskRow.subject, len("nomination:") + 1)
+_TASK_NOMINATION_ID = func.substr(TaskRow.chain, len("nomination:") + 1)
 _AWAITS_AGENCY = and_(
     TaskRow.act == NominationAct.PASS_APPRAISAL,
-    TaskRow.subject.in_(select(TaskRow.subject).where(TaskRow.role == Role.AGENCY_OFFICER).correlate(None)),
+    TaskRow.chain.in_(select(TaskRow.chain).where(TaskRow.role == Role.AGENCY_OFFICER).correlate(None)),
 )
 """An appraisal cannot be passed until every consulted agency has answered."""
-_IS_SUDDEN_DEED = TaskRow.subject.in_(
+_IS_SUDDEN_DEED = TaskRow.chain.in_(
     select("nomination:" + NominationRow.id)
     .where(text("NOT is_closed"), NominationRow.kind == CommendationKind.SUDDEN)
     .correlate(None)
@@ -83,8 +83,8 @@ _ORDERS: Mapping[CaseOrder, tuple[Any, ...]] = {
     CaseOrder.DUE: (
         _AWAITS_AGENCY,
         ~_IS_SUDDEN_DEED,
-        TaskRow.until.is_(None),
-        TaskRow.until,
+        TaskRow.due_at.is_(None),
+        TaskRow.due_at,
         TaskRow.since,
         TaskRow.id,
     ),
@@ -130,7 +130,7 @@ class Todos(Queries):
 
     def count_by_category(self, actor: Actor, at: datetime) -> Counter[TodoCategory]:
         """Count the user's tasks. The flags are in the order of the fields of `TodoCategory`."""
-        flags = TaskRow.until < at, _match_own_tasks(actor, at), _AWAITS_AGENCY, _match_unassigned_tasks(at)
+        flags = TaskRow.due_at < at, _match_own_tasks(actor, at), _AWAITS_AGENCY, _match_unassigned_tasks(at)
         category_columns: tuple[Any, ...] = (
             TaskRow.act,
             func.coalesce(NominationRow.award_id, ""),
@@ -149,7 +149,7 @@ class Todos(Queries):
         )
 
 
-_IS_CASEWORK = and_(TaskRow.role == Role.STANDING_OFFICER, TaskRow.subject.startswith("nomination:"))
+_IS_CASEWORK = and_(TaskRow.role == Role.STANDING_OFFICER, TaskRow.chain.startswith("nomination:"))
 
 
 def _match_own_tasks(actor: Actor, at: datetime) -> ColumnElement[bool]:
@@ -162,7 +162,7 @@ def _match_unassigned_tasks(at: datetime) -> ColumnElement[bool]:
 
 
 def _join_nominations(statement: Select[Any]) -> Select[Any]:
-    is_tasks_nomination = and_(TaskRow.subject.startswith("nomination:"), NominationRow.id == _TASK_NOMINATION_ID)
+    is_tasks_nomination = and_(TaskRow.chain.startswith("nomination:"), NominationRow.id == _TASK_NOMINATION_ID)
     return statement.select_from(TaskRow).outerjoin(NominationRow, is_tasks_nomination)
 
 
@@ -172,7 +172,7 @@ def _build_todo_conditions(filters: TodoCategory, actor: Actor, at: datetime) ->
     if filters.award_id:
         yield NominationRow.award_id == filters.award_id
     if filters.is_late:
-        yield TaskRow.until < at
+        yield TaskRow.due_at < at
     if filters.is_personal:
         yield _match_own_tasks(actor, at)
     if filters.is_unassigned:
@@ -198,8 +198,8 @@ def _add_awaited_agencies(session: Session, todos: list[Todo]) -> Iterable[Todo]
     chains = {todo.task.subject for todo in todos if todo.task.act == NominationAct.PASS_APPRAISAL}
     agency_ids_by_chain: dict[str, tuple[str, ...]] = {}
     if chains:
-        query = select(TaskRow.subject, TaskRow.scope_id).where(
-            TaskRow.subject.in_(chains), TaskRow.role == Role.AGENCY_OFFICER
+        query = select(TaskRow.chain, TaskRow.scope_id).where(
+            TaskRow.chain.in_(chains), TaskRow.role == Role.AGENCY_OFFICER
         )
         for chain, agency_id in session.execute(query.order_by(TaskRow.id)):
             agency_ids_by_chain[chain] = (*agency_ids_by_chain.get(chain, ()), agency_id)

@@ -45,9 +45,9 @@ def read_claim_holders(session: Session, claims: Iterable[ClaimKey]) -> Mapping[
     holder_ids_by_claim: defaultdict[ClaimKey, list[str]] = defaultdict(list)
     for names in split_for_queries(claims_by_name):
         kinds, keys = zip(*(claims_by_name[name] for name in names), strict=True)
-        # An exclusive claim is stored by kind and key. A shared claim has both in `what`, joined into one name.
-        query = select(table.what, table.key, table.nomination_id).where(
-            (table.what.in_(set(kinds)) & table.key.in_(keys)) | table.what.in_(names)
+        # An exclusive claim is stored by kind and key. A shared claim has both in `kind`, joined into one name.
+        query = select(table.kind, table.key, table.nomination_id).where(
+            (table.kind.in_(set(kinds)) & table.key.in_(keys)) | table.kind.in_(names)
         )
         for kind_or_name, key, holder_id in session.execute(query.order_by(table.nomination_id)):
             claim = claims_by_name.get(kind_or_name, (kind_or_name, key))
@@ -95,7 +95,7 @@ def reserve_achievement(session: Session, reservation: Reservation, nomination_i
 
     if awards_allowed_to_share or other_holder_ids:
         # A shared claim is keyed by the nomination, so that each holder can have a row.
-        columns = {"what": format_shared_claim_name(*claim), "key": nomination_id, "nomination_id": nomination_id}
+        columns = {"kind": format_shared_claim_name(*claim), "key": nomination_id, "nomination_id": nomination_id}
         insert_if_absent(session, ClaimedAchievementRow, **columns)
     else:
         _reserve_ground_exclusively(session, reservation, nomination_id)
@@ -105,19 +105,19 @@ def release_uncounted_initiatives(session: Session, before: Nomination, after: N
     """Release the claims on initiatives that the nomination no longer uses, after an undone or repeated appraisal."""
     table = ClaimedAchievementRow
     for initiative_id in sorted({*before.counted_initiatives} - {*after.used_initiatives}):
-        is_claim = (table.what == format_shared_claim_name("initiative", initiative_id)) | (
-            (table.what == "initiative") & (table.key == initiative_id)
+        is_claim = (table.kind == format_shared_claim_name("initiative", initiative_id)) | (
+            (table.kind == "initiative") & (table.key == initiative_id)
         )
         session.execute(delete(table).where(table.nomination_id == after.id, is_claim))
 
 
 def _reserve_ground_exclusively(session: Session, reservation: Reservation, nomination_id: str) -> None:
     """Reserve an achievement by primary key. On PostgreSQL a concurrent transaction for the same key waits here."""
-    values = {"what": reservation.kind, "key": reservation.key, "nomination_id": nomination_id}
+    values = {"kind": reservation.kind, "key": reservation.key, "nomination_id": nomination_id}
     while not insert_if_absent(session, ClaimedAchievementRow, **values):
         holder_id = session.scalar(
             select(ClaimedAchievementRow.nomination_id).where(
-                ClaimedAchievementRow.what == reservation.kind, ClaimedAchievementRow.key == reservation.key
+                ClaimedAchievementRow.kind == reservation.kind, ClaimedAchievementRow.key == reservation.key
             )
         )
         if holder_id == nomination_id:

@@ -197,7 +197,7 @@ def _read_initiative_holders(session: Session, initiative_ids: Iterable[str]) ->
     case_ids_by_initiative = dict[str, str]()
     for batch in split_for_queries(initiative_ids):
         query = select(claim_table.key, claim_table.nomination_id).where(
-            claim_table.what == "initiative", claim_table.key.in_(batch)
+            claim_table.kind == "initiative", claim_table.key.in_(batch)
         )
         case_ids_by_initiative |= dict(session.execute(query).all())
     return case_ids_by_initiative

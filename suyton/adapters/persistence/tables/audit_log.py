@@ -30,7 +30,7 @@ ON_BEHALF_OF_ANOTHER = "on_behalf_of NOT IN ('', scope_id, account_id)"
 class EntryRow(Base):
     """One hash-chained audit entry.
 
-    ``noun``, ``unit_id``, ``bloc_id`` and ``award_id`` are not hashed: they are copied from the
+    ``case_type``, ``unit_id``, ``bloc_id`` and ``award_id`` are not hashed: they are copied from the
     chain's subject when the entry is written, and only serve filters.
     """
 
@@ -43,7 +43,7 @@ class EntryRow(Base):
         Index(None, "bloc_id", "at"),
         Index(None, "account_id", "at"),
         Index(None, "award_id", "at"),
-        Index(None, "noun", "at"),
+        Index(None, "case_type", "at"),
         Index(None, "role", "at"),
         Index(None, "stage_to", "at"),
         Index(None, "tag", "at"),
@@ -76,8 +76,8 @@ class EntryRow(Base):
     """The hash of the salt and the personal data; empty in old entries, which are hashed as a whole."""
     previous_hash: Mapped[str]
     hash: Mapped[str]
-    noun: Mapped[str]
-    """The case type: the part of ``chain`` before the colon."""
+    case_type: Mapped[str] = mapped_column("noun", key="case_type")
+    """The part of ``chain`` before the colon."""
     unit_id: Mapped[str | None]
     bloc_id: Mapped[str | None]
     award_id: Mapped[str | None]
@@ -95,8 +95,8 @@ class AuditPositionRow(Base):
     __table_args__ = (Index("ix_audit_places_awaited", "entry_id", **partial_index_where("place IS NULL")),)
 
     entry_id: Mapped[int] = mapped_column(BIG_ID, primary_key=True, autoincrement=False)
-    place: Mapped[int | None] = mapped_column(BIG_ID, unique=True)
-    """The position, counted from 1."""
+    position: Mapped[int | None] = mapped_column("place", BIG_ID, unique=True, key="position")
+    """Counted from 1."""
 
 
 class RestoreRow(Base):
@@ -104,9 +104,11 @@ class RestoreRow(Base):
 
     __tablename__ = "audit_restores"
 
-    place: Mapped[int] = mapped_column(BIG_ID, primary_key=True, autoincrement=False)
+    last_position: Mapped[int] = mapped_column(
+        "place", BIG_ID, primary_key=True, autoincrement=False, key="last_position"
+    )
     """The last position in the restored database."""
-    skipped: Mapped[int] = mapped_column(BIG_ID)
+    position_offset: Mapped[int] = mapped_column("skipped", BIG_ID, key="position_offset")
     """The offset added to every later position, so that no public position refers to two entries."""
 
 
@@ -210,17 +212,15 @@ class MarkRow(Base):
 
 class TaskRow(Base):
     __tablename__ = "tasks"
-    __table_args__ = (Index(None, "subject"), Index(None, "account_id"), Index(None, "role", "scope_id"))
+    __table_args__ = (Index(None, "chain"), Index(None, "account_id"), Index(None, "role", "scope_id"))
 
     id: Mapped[int] = mapped_column(BIG_ID, primary_key=True)
-    subject: Mapped[str]
-    """The chain (``type:id``) of the task's case."""
+    chain: Mapped[str] = mapped_column("subject", key="chain")
     act: Mapped[str]
     role: Mapped[Role] = mapped_column(EnumText(Role))
     scope_id: Mapped[str]
     since: Mapped[datetime]
-    until: Mapped[datetime | None]
-    """The deadline."""
+    due_at: Mapped[datetime | None] = mapped_column("until", key="due_at")
     account_id: Mapped[str]
     """Empty if the task is for whoever holds the role."""
     title: Mapped[str]
@@ -228,14 +228,13 @@ class TaskRow(Base):
 
 class NoticeRow(Base):
     __tablename__ = "notices"
-    __table_args__ = (Index(None, "account_id"), Index(None, "role", "scope_id"), Index(None, "subject"))
+    __table_args__ = (Index(None, "account_id"), Index(None, "role", "scope_id"), Index(None, "chain"))
 
     id: Mapped[int] = mapped_column(BIG_ID, primary_key=True)
     key: Mapped[str] = mapped_column(unique=True)
     role: Mapped[Role] = mapped_column(EnumText(Role))
     scope_id: Mapped[str]
-    subject: Mapped[str]
-    """The chain (``type:id``) of what the notice is about."""
+    chain: Mapped[str] = mapped_column("subject", key="chain")
     code: Mapped[str]
     at: Mapped[datetime]
     account_id: Mapped[str]

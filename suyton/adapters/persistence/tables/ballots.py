@@ -56,8 +56,7 @@ class BallotPaperRow(Base):
 
     id: Mapped[str] = mapped_column(primary_key=True)
     ballot_id: Mapped[str] = mapped_column(ForeignKey("ballots.id", ondelete="CASCADE"))
-    sealed: Mapped[bytes]
-    """The encrypted ballot paper."""
+    ciphertext: Mapped[bytes] = mapped_column("sealed", key="ciphertext")
 
 
 class CountRow(Base):
@@ -66,8 +65,7 @@ class CountRow(Base):
     __tablename__ = "ballot_counts"
 
     ballot_id: Mapped[str] = mapped_column(ForeignKey("ballots.id", ondelete="CASCADE"), primary_key=True)
-    published: Mapped[str]
-    """The text of the count."""
+    text: Mapped[str] = mapped_column("published", key="text")
 
 
 class TurnoutRow(Base):
@@ -78,7 +76,5 @@ class TurnoutRow(Base):
     id: Mapped[int] = mapped_column(BIG_ID, primary_key=True)
     workflow_id: Mapped[str]
     ballot_id: Mapped[str]
-    cast: Mapped[int]
-    """The number of votes cast."""
-    roll: Mapped[int]
-    """The number of voters."""
+    vote_count: Mapped[int] = mapped_column("cast", key="vote_count")
+    voter_count: Mapped[int] = mapped_column("roll", key="voter_count")

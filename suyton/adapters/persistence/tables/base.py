@@ -2,6 +2,8 @@
 
 Foreign keys point only to a row's own parent. Each type of case is written by its own workflow, so
 a foreign key between two types would make one writer wait for another.
+
+An attribute whose column has another name repeats its own as ``key``, so that Core statements use it too.
 """
 
 from datetime import UTC, datetime

@@ -40,8 +40,8 @@ class CaseRow(StateRow):
     __abstract__ = True
 
     revision: Mapped[int]
-    drawn_revision: Mapped[int]
-    """The revision the columns were derived from. A migration sets it to -1 to have them derived again."""
+    derived_from_revision: Mapped[int] = mapped_column("drawn_revision", key="derived_from_revision")
+    """A migration sets it to -1 to have the columns derived again."""
     derived_by: Mapped[str] = mapped_column(server_default="")
     """The version that derived the columns."""
     is_closed: Mapped[bool]
@@ -52,7 +52,7 @@ class CaseRow(StateRow):
     @validates("state")
     def derive_columns_from_state(self, _name: str, state: Any) -> Any:
         super().derive_columns_from_state(_name, state)
-        self.drawn_revision = state.revision
+        self.derived_from_revision = state.revision
         self.derived_by = VERSION
         self.search_text = fold_for_search(" ".join(("", *self.list_searchable_texts(state))))
         return state
@@ -60,12 +60,12 @@ class CaseRow(StateRow):
     @hybrid_property
     def needs_derivation(self) -> bool:
         """Whether the derived columns are stale: computed from an older revision, or by another version."""
-        return self.drawn_revision != self.revision or self.derived_by != VERSION
+        return self.derived_from_revision != self.revision or self.derived_by != VERSION
 
     @needs_derivation.inplace.expression
     @classmethod
     def _needs_derivation_in_sql(cls) -> ColumnElement[bool]:
-        return or_(cls.drawn_revision != cls.revision, cls.derived_by != VERSION)
+        return or_(cls.derived_from_revision != cls.revision, cls.derived_by != VERSION)
 
     @abstractmethod
     def list_searchable_texts(self, state: Any) -> tuple[str, ...]: ...
@@ -218,12 +218,12 @@ class ExcessRow(Base):
     unit_id: Mapped[str]
     year: Mapped[int]
     at: Mapped[datetime]
-    size: Mapped[int]
+    allowed_count: Mapped[int] = mapped_column("size", key="allowed_count")
     """The number of awards that the allowance permits."""
-    used: Mapped[int]
+    used_count: Mapped[int] = mapped_column("used", key="used_count")
     """The number of awards that count against it."""
-    per: Mapped[str]
-    """The allowance's scope: a value of `AllowanceScope`."""
+    allowance_scope: Mapped[str] = mapped_column("per", key="allowance_scope")
+    """A value of `AllowanceScope`."""
 
 
 class ExcessYearRow(Base):
@@ -311,7 +311,7 @@ class DecisionRow(CaseRow):
     """When the decision was first recorded; it never changes, so lists can be paged by it."""
     kind: Mapped[DecisionKind] = mapped_column(EnumText(DecisionKind))
     honoured_name: Mapped[str]
-    names: Mapped[int]
+    recipient_count: Mapped[int] = mapped_column("names", key="recipient_count")
     """The number of recipients who are not struck out."""
     signer_name: Mapped[str]
     stage_since: Mapped[datetime]
@@ -328,13 +328,12 @@ class ReservationRow(Base):
     """The reservation of a nomination by a sitting's agenda or a decision's draft."""
 
     __tablename__ = "claims"
-    __table_args__ = (Index(None, "holder"),)
+    __table_args__ = (Index(None, "holder_chain"),)
 
     nomination_id: Mapped[str] = mapped_column(primary_key=True)
-    noun: Mapped[str] = mapped_column(primary_key=True)
-    """The type of case that reserved the nomination: ``sitting`` or ``decision``."""
-    holder: Mapped[str]
-    """The audit chain of the sitting or decision that reserved the nomination."""
+    holder_type: Mapped[str] = mapped_column("noun", primary_key=True, key="holder_type")
+    """``sitting`` or ``decision``."""
+    holder_chain: Mapped[str] = mapped_column("holder", key="holder_chain")
 
 
 class DecisionNumberRow(Base):
@@ -346,10 +345,10 @@ class DecisionNumberRow(Base):
     year: Mapped[int] = mapped_column(primary_key=True, autoincrement=False)
     symbol: Mapped[str] = mapped_column(primary_key=True)
     """The suffix of the number, such as ``QĐ-UBND``, or the golden book; each has its own series."""
-    last: Mapped[int]
+    last_number: Mapped[int] = mapped_column("last", key="last_number")
     """The number after which the series continues."""
     floor: Mapped[int] = mapped_column(server_default="0")
-    """Numbers up to this one may stand on papers that the database lacks, so ``last`` never falls below it."""
+    """Numbers up to this one may stand on papers that the database lacks, so ``last_number`` never falls below it."""
 
 
 class NumberGivenRow(Base):

@@ -9,6 +9,7 @@ from suyton.adapters.persistence.tables.base import Base, Structured
 from suyton.domain.documents import DocumentReference
 
 FormFieldValues = tuple[tuple[str, str], ...]
+"""The submitted values, as (field name, value)."""
 
 
 class UploadRow(Base):
@@ -47,12 +48,10 @@ class FormDraftRow(Base):
     __tablename__ = "form_drafts"
 
     account_id: Mapped[str] = mapped_column(primary_key=True)
-    place: Mapped[str] = mapped_column(primary_key=True, index=True)
-    """The URL of the form's page."""
+    page_url: Mapped[str] = mapped_column("place", primary_key=True, index=True, key="page_url")
     act: Mapped[str] = mapped_column(primary_key=True)
     title: Mapped[str]
-    typed: Mapped[FormFieldValues] = mapped_column(Structured(FormFieldValues))
-    """The submitted values, as (field name, value)."""
+    field_values: Mapped[FormFieldValues] = mapped_column("typed", Structured(FormFieldValues), key="field_values")
     papers: Mapped[tuple[DocumentReference, ...]] = mapped_column(Structured(tuple[DocumentReference, ...]))
     """The files that were uploaded with the form."""
     saved_at: Mapped[datetime] = mapped_column(index=True)

@@ -33,7 +33,7 @@ class OwnPapersRow(Base):
     __tablename__ = "own_papers"
 
     province_id: Mapped[str] = mapped_column(primary_key=True)
-    settings: Mapped[OwnPapers] = mapped_column("said", Structured(OwnPapers))
+    settings: Mapped[OwnPapers] = mapped_column("said", Structured(OwnPapers), key="settings")
 
 
 class HandoverRow(Base):

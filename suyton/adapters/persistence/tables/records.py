@@ -92,13 +92,13 @@ class ClaimedAchievementRow(Base):
     """An achievement or initiative that a live case has reserved.
 
     The primary key allows one case per achievement. If several cases may share the achievement, its key is appended
-    to ``what``, and ``key`` contains the case's id instead.
+    to ``kind``, and ``key`` contains the case's id instead.
     """
 
     __tablename__ = "uses"
     __table_args__ = (Index(None, "nomination_id"),)
 
-    what: Mapped[str] = mapped_column(primary_key=True)
-    """The kind of claim: ``achievement``, ``year``, ``initiative`` or ``award``."""
+    kind: Mapped[str] = mapped_column("what", primary_key=True, key="kind")
+    """``achievement``, ``year``, ``initiative`` or ``award``."""
     key: Mapped[str] = mapped_column(primary_key=True)
     nomination_id: Mapped[str]

@@ -28,8 +28,7 @@ class RulebookRow(Base):
     """The edition's id."""
     sha256: Mapped[str] = mapped_column(primary_key=True)
     content: Mapped[Rulebook] = mapped_column(Structured(Rulebook))
-    kept_at: Mapped[datetime]
-    """When it was archived."""
+    archived_at: Mapped[datetime] = mapped_column("kept_at", key="archived_at")
 
 
 class CarriedRulesRow(Base):
@@ -47,5 +46,4 @@ class RuleEditionRow(Base):
     id: Mapped[str] = mapped_column(primary_key=True)
     sha256: Mapped[str] = mapped_column(primary_key=True)
     content: Mapped[Edition] = mapped_column(Structured(Edition))
-    kept_at: Mapped[datetime]
-    """When it was archived."""
+    archived_at: Mapped[datetime] = mapped_column("kept_at", key="archived_at")

@@ -17,11 +17,11 @@ class SubscriptionRow(StateRow):
     province_id: Mapped[str]
     state: Mapped[Subscription] = deferred_json_column(Subscription)
     is_closed: Mapped[bool]
-    reached: Mapped[int] = mapped_column(BIG_ID, default=0)
+    handled_position: Mapped[int] = mapped_column("reached", BIG_ID, default=0, key="handled_position")
     """The audit log position up to which events were handled."""
     signing_keys: Mapped[Json] = mapped_column(default=dict)
     """The encrypted private signing keys, by public key."""
-    rests_until: Mapped[datetime | None] = mapped_column(default=None)
+    paused_until: Mapped[datetime | None] = mapped_column("rests_until", default=None, key="paused_until")
     """The receiver has asked that nothing be sent before this time."""
 
 

@@ -57,8 +57,9 @@ class SentEmailRow(Base):
     text: Mapped[str]
     refusal: Mapped[str]
     """The SMTP error, if the mail server rejected it."""
-    rhythm: Mapped[EmailFrequency] = mapped_column(EnumText(EmailFrequency), server_default="morning")
-    """The frequency under which it was sent."""
+    frequency: Mapped[EmailFrequency] = mapped_column(
+        "rhythm", EnumText(EmailFrequency), server_default="morning", key="frequency"
+    )
     reported: Mapped[tuple[str, ...] | None] = mapped_column(Structured(tuple[str, ...]))
     """The ids of the tasks and notices that it covers; NULL if an older version sent it."""
 

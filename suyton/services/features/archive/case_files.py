@@ -160,7 +160,7 @@ def _list_cover_lines(
         stage = "in_review" if case.pending_review else case.stage
         yield wording.format_message("vi", "summary.stage"), get_label("stage.decision", stage)
         names = "; ".join(recipient.honoured_name for recipient in case.current_recipients[:NAMES_ON_COVER])
-        other_count = case.names - NAMES_ON_COVER
+        other_count = case.recipient_count - NAMES_ON_COVER
         recipients_line = (
             wording.format_message("vi", "summary.and_others", names=names, count=other_count)
             if other_count > 0

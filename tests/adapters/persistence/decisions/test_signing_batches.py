@@ -44,7 +44,7 @@ def test_the_outcome_of_each_decision_is_stored(database):
     database.signing_batches.record_item_result(batch.id, REFUSED, add_to_now(seconds=5))
     stored = database.signing_batches.get_batch(batch.id)
     assert stored.items == (REFUSED, BatchItem("d-1"))
-    assert stored.beat_at == add_to_now(seconds=5)
+    assert stored.heartbeat_at == add_to_now(seconds=5)
 
 
 def test_a_stop_that_was_asked_for_survives_what_its_process_writes(database):
@@ -54,7 +54,7 @@ def test_a_stop_that_was_asked_for_survives_what_its_process_writes(database):
     database.signing_batches.request_stop(batch.id)
     database.signing_batches.record_item_result(batch.id, REFUSED, NOW)
     assert database.signing_batches.record_heartbeat(batch.id, add_to_now(seconds=9)) is True
-    assert database.signing_batches.get_batch(batch.id).beat_at == add_to_now(seconds=9)
+    assert database.signing_batches.get_batch(batch.id).heartbeat_at == add_to_now(seconds=9)
 
 
 def test_a_batch_that_is_ended_twice_keeps_its_first_end_time(database):

@@ -51,7 +51,7 @@ def test_ten_thousand_numbers_leave_no_gap_and_no_twin(services):
         stored = session.execute(select(NumberGivenRow.number, NumberGivenRow.decision_id)).all()
         assert sorted(number for number, _ in stored) == list(range(1, WANTED + 1))
         assert {decision for _, decision in stored} == {f"d-{place}" for place in range(WANTED)}
-        assert session.scalars(select(DecisionNumberRow.last)).one() == WANTED
+        assert session.scalars(select(DecisionNumberRow.last_number)).one() == WANTED
 
 
 def _give(service: Transactions, name: str) -> int:

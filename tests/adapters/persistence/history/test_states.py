@@ -33,13 +33,13 @@ KEPT = {
 }
 """Whatever is kept as a value in any table."""
 
-DRAWN = {"drawn_revision", "derived_by", "search_text"}
+DRAWN = {"derived_from_revision", "derived_by", "search_text"}
 BESIDE = {
     "nominations": DRAWN | {"sort_name", "due_at", "summary_hash"},
     "rounds": DRAWN,
     "sittings": DRAWN | {"convened_at"},
     "decisions": DRAWN | {"drafted_at"},
-    "subscriptions": {"reached", "signing_keys", "rests_until"},
+    "subscriptions": {"handled_position", "signing_keys", "paused_until"},
     "ballots": {"stage", "tally", "public_key", "paper_bytes"},
     "history_imports": {"next_batch", "facts_added", "records_created", "records_removed"},
 }
@@ -86,9 +86,14 @@ STATES = sorted(
 def test_the_columns_that_are_queried_follow_from_the_state(row_kind):
     columns = row_kind.__table__.columns
     state = build_full_value(columns["state"].type.kind)
-    derived = {column.name for column in columns} - {"state"} - BESIDE.get(row_kind.__tablename__, set())
+    derived = {column.key for column in columns} - {"state"} - BESIDE.get(row_kind.__tablename__, set())
     row = row_kind(state=state)
     assert {name: getattr(row, name) for name in derived} == {name: getattr(state, name) for name in derived}
+
+
+def test_core_statements_name_each_column_by_its_attribute():
+    for mapper in Base.registry.mappers:
+        assert set(mapper.columns.keys()) == set(mapper.local_table.columns.keys()), mapper
 
 
 def test_a_case_of_before_a_field_was_there_has_its_default(database):

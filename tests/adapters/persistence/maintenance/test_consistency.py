@@ -396,7 +396,7 @@ def test_a_member_who_voted_by_paper_and_in_writing_is_listed(awards):
 def test_a_case_that_waits_for_a_sitting_which_dropped_it_is_listed(awards):
     sitting = convene(awards)
     awards.rewrite(CASE, stage=NominationStage.IN_COUNCIL, sitting_id=sitting.id)
-    execute_statement(awards, delete(TaskRow).filter_by(subject=CASE))
+    execute_statement(awards, delete(TaskRow).filter_by(chain=CASE))
     assert summarise_violations(awards) == []
     awards.rewrite(sitting.chain, agenda=())
     assert summarise_violations(awards) == [
@@ -475,7 +475,7 @@ def test_an_outcome_without_its_notice_is_announced(awards, wrong):
 def test_a_cancelled_sitting_is_announced_unless_its_time_has_passed(awards):
     sitting = convene(awards)
     awards.rewrite(sitting.chain, stage=SittingStage.CANCELLED)
-    execute_statement(awards, delete(TaskRow).filter_by(subject=sitting.chain))
+    execute_statement(awards, delete(TaskRow).filter_by(chain=sitting.chain))
     assert summarise_violations(awards) == []
     awards.rewrite(sitting.chain, meets_at=datetime.now(UTC) + timedelta(days=1))
     assert summarise_violations(awards) == [
@@ -558,7 +558,7 @@ def test_a_draft_that_a_cancellation_has_overtaken_gets_the_task_to_send_it_back
     late = awards._record(replace(blank, signer_role=Role.CHAIRMAN), Draft(STANDING_OFFICER))
     awards.cancel(grant)
     assert summarise_violations(awards) == []
-    execute_statement(awards, update(TaskRow).filter_by(subject=late.chain).values(act="sign"))
+    execute_statement(awards, update(TaskRow).filter_by(chain=late.chain).values(act="sign"))
     assert summarise_violations(awards) == [(Invariant.NO_DEAD_END, late.chain, repair_instructions.REPAIR_DATA)]
     repair_all_violations(awards)
     assert [task.act for task in awards.database.case_queries.list_case_tasks(late.chain)] == ["send_back"]

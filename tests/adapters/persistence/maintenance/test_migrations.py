@@ -117,7 +117,8 @@ def test_the_columns_of_cases_written_by_the_version_before_are_derived(blank_ur
         with old.engine.begin() as connection:
             # As version 1.0 writes it: it knows nothing of the newer columns.
             table = Table("nominations", MetaData(), autoload_with=connection)
-            whole = {name: getattr(NominationRow(state=stored), name) for name in table.c.keys()}  # noqa: SIM118
+            keys_by_name = {column.name: column.key for column in NominationRow.__table__.columns}
+            whole = {column.name: getattr(NominationRow(state=stored), keys_by_name[column.name]) for column in table.c}
             state = get_type_adapter(Nomination).dump_python(stored, mode="json")
             connection.execute(insert(table).values(whole | {"state": state}))
         old.migrate()
