@@ -257,7 +257,9 @@ class Author:
 
     account_id: str
     in_place_of: str = ""
+    """The absent user's account id; empty if the account acted for itself."""
     inherited_from: str = ""
+    """The parent unit's id; empty if the role is the account's own."""
 
     @property
     def people(self) -> frozenset[str]:

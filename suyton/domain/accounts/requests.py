@@ -125,6 +125,7 @@ class Appoint(OnPerson):
     """Assign an office to the person from `begins_on`, through `ends_on` or indefinitely."""
 
     office: str
+    """The role and its scope, such as `records_clerk/bac-kan`."""
     begins_on: date
     ends_on: date | None = None
     remark: Remark = ""
@@ -165,6 +166,7 @@ class Relieve(OnPerson):
     """End an office after `last_day`, or now. An office that has not begun by then is cancelled."""
 
     office: str
+    """The role and its scope, such as `records_clerk/bac-kan`."""
     reason: Reason
     last_day: date | None = None
     term_begins_at: Annotated[datetime | None, LookedUp] = None
@@ -195,6 +197,7 @@ class EnterAbsence(OnPerson):
     """
 
     substitute: str
+    """The substitute's account id."""
     begins_on: date
     ends_on: date
     reason: Reason

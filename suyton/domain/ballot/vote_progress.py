@@ -25,6 +25,7 @@ class OwnerState:
     chain: str
     revision: int
     voters_left: tuple[str, ...] = ()
+    """The account ids of the members who have left the council."""
 
 
 @dataclass(frozen=True)
@@ -33,6 +34,7 @@ class BallotCount:
 
     ballot: Ballot
     opinions: tuple[Mapping[str, Choice], ...] = field(metadata=REVEALS_VOTE)
+    """The written opinions of absent members, each as choices by nomination id."""
     ranking: tuple[tuple[str, ...], ...]
     """The nomination ids from the best score to the worst, equals together. It settles ties in a bloc."""
     key: str

@@ -34,9 +34,11 @@ class RevocationSource:
     address: str
     """The URL."""
     authority: str
+    """The name of the certificate authority."""
     subject: str = ""
     """The subject of the certificate that an OCSP query is about; empty for a CRL."""
     fingerprint: str = ""
+    """For OCSP, that of the certificate that is asked about."""
     tried_at: datetime | None = None
     failure: FetchFailure | None = None
     """Why the last attempt failed. The previous response stays in use until it expires."""

@@ -108,6 +108,7 @@ class ReportMovement(OnMovement):
     unit_id: str
     percent: int
     achieved: Text
+    """What the unit achieved, in its own words."""
     endpoint = Endpoint("/results", "Report a unit's result in a movement")
     example = {"unit_id": "ban-dan-toc", "percent": 97, "achieved": "97% hồ sơ trực tuyến."}
     refusals = [errors.NotInMovement]
@@ -204,6 +205,7 @@ class ReviewMovement(OnMovement):
     findings: Text
     honours: tuple[MovementHonour, ...] = ()
     exemplary: tuple[str, ...] = ()
+    """The ids of those units in `honours` that are named as exemplary models."""
     endpoint = Endpoint("/review", "Review a movement at its end")
     example = {"findings": "Bốn mươi đơn vị tham gia, ba mươi đạt chỉ tiêu.",
                "exemplary": ["ban-dan-toc"], "honours": [{"unit_id": "ban-dan-toc",

@@ -21,6 +21,7 @@ class MovementResult:
     """A unit's result, also as a percentage of its registered targets."""
 
     achieved: str
+    """What the unit achieved, in its own words."""
     percent: int
 
 
@@ -49,6 +50,7 @@ class Movement:
     registrations: Mapping[str, Registration] = field(default_factory=dict)
     """The registrations by unit id."""
     review: str = ""
+    """The findings of the review that ended the movement."""
     revision: int = 0
     results: Mapping[str, MovementResult] = field(default_factory=dict)
     """The results by unit id."""

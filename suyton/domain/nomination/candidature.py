@@ -52,6 +52,7 @@ class Candidature:
     """The claimed standard (a set of conditions that earns the award); empty if any may be met."""
     achievement_id: str = ""
     initiatives: tuple[str, ...] = ()
+    """The ids of the initiatives that the proposal relies on."""
     achieved_from: date | None = None
     achieved_to: date | None = None
     achievement_name: str = ""
@@ -62,6 +63,7 @@ class Candidature:
     workplace: str = ""
     """The workplace as the record has it: the printed address without the home unit's name."""
     birth: str = ""
+    """The date of birth (``1985-03-08``) or its year; empty if unknown."""
     staff_number: str = ""
     merit: str = ""
     """The citation for the certificate; empty for the standard sentence."""

@@ -113,6 +113,7 @@ class Explanation:
     pack: ExplanationLine
     """Which edition of the rule pack applies, and why."""
     dates: tuple[ExplanationLine, ...]
+    """The sentences that state the dates of the case."""
     awaited: tuple[AwaitedParty, ...]
     """Who must act."""
     clocks: tuple[ExplanationLine, ...]
@@ -490,6 +491,7 @@ class Foresight:
     """The id of the edition of the rule pack."""
     pack_sha256: str
     chosen_because: str
+    """Why this rule pack applies."""
     route: tuple[Stop, ...]
     papers: tuple[str, ...]
     """The kinds of paper that the unit must attach, for the dossier and the claimed ground."""

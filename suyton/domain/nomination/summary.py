@@ -74,12 +74,14 @@ class PassWithUnprovenConditions:
     needed_facts: tuple[str, ...]
     """The codes of the facts that were missing."""
     passed_by: str
+    """The appraiser's name."""
     reason: str
 
 
 @dataclass(frozen=True)
 class PassedAppraisal:
     passed_by: str
+    """The appraiser's name."""
     at: datetime
 
 

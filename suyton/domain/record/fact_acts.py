@@ -178,6 +178,7 @@ class RecordedFact:
     declared_by: str
     """The declaring account's id; ``process`` for an honour that a decision wrote."""
     confirmed_by: str = ""
+    """An account id; empty until the fact is confirmed."""
     evidence: str = ""
     """SHA-256 (hex) of the paper that proves it, or empty."""
     source: str = ""
@@ -201,6 +202,7 @@ class Tick:
     fact_id: str
     nomination_id: str
     ticked_by: str
+    """The appraiser's account id."""
     lapses_to: FactStanding
     """Declared if the fact was on record before the pass; struck if the appraiser entered it in that form."""
     is_lapsed: bool = False
@@ -217,6 +219,7 @@ class ClosedYear:
     subject_id: str
     year: int
     closed_by: str
+    """An account id, or the chain of the import that closed the year."""
 
 
 def build_role_scopes(subject: Subject) -> Scopes:

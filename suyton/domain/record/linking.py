@@ -113,6 +113,7 @@ PROCEDURE: Procedure[RecordAct, RecordLinkStatus] = Procedure(
 class RecordDetails:
     workplace: str
     birth: str
+    """The date of birth (``1985-03-08``) or its year; empty if unknown."""
     staff_number: str
 
 

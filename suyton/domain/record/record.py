@@ -61,6 +61,7 @@ class Honour:
     kind: CommendationKind = CommendationKind.MERIT
     achievement_id: str = ""
     initiatives: tuple[str, ...] = ()
+    """The ids of the initiatives that the award has used up."""
     decision_number: str = ""
     decided_on: date | None = None
     cancelled: bool = False
@@ -130,6 +131,7 @@ class Attestation:
     holds: bool = True
     """Whether the body confirms it; False if it denies it."""
     evidence: str = ""
+    """The hash of the paper that proves it, or empty."""
     achievement_id: str = dataclasses.field(default="", metadata=HASHED_IF_SET)
     """The `achievement_id` of the only deed or movement that it counts for. If empty, an attestation about a deed
     proves the first deed that passes appraisal with it."""

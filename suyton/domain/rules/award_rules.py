@@ -220,7 +220,9 @@ class Condition:
     measure: Measure
     citation: Citation
     any_of: tuple[str, ...] = ()
+    """The codes that `measure` accepts, such as rating levels, award ids or the name of a share."""
     years: int = 1
+    """The number of years that are checked, up to the claimed one."""
     count: int = 1
     at_least: Ratio | None = None
     evidence: tuple[str, ...] = ()

@@ -21,8 +21,10 @@ class LegalProcedure:
     """What a law or decree demands of an award's procedure. A source is empty if none demands that part."""
 
     council_source: str
+    """The clause that demands the council's vote."""
     decided_by: str
     decider_source: str
+    """The clause that demands ``decided_by``."""
 
 
 LegalProcedures = Mapping[tuple[str, str], LegalProcedure]

@@ -330,6 +330,7 @@ class Rulebook:
     """The edition's id: the pack's name, its version, and a suffix for the province's own rules."""
     pack_sha256: str
     chosen_because: str
+    """Why this rule pack applies."""
     awards: tuple[AwardRule, ...]
     score_maximum: Limit
     appraisal_limit_working_days: Limit

@@ -20,6 +20,7 @@ class CaseEffect:
     splits_sitting: str = ""
     """The rule that keeps old and new cases out of one sitting; empty if they can share it."""
     splits_decision: str = ""
+    """The same for one decision."""
 
 
 def compare_case_rules(old_rules: CaseRules, newest_rulebook: Rulebook) -> CaseEffect:

@@ -73,6 +73,7 @@ class MinutesData:
     opinions: tuple[Opinion, ...]
     """Opinions on the latest vote. Those given before a second ballot are ``first_opinions``."""
     first_opinions: tuple[Opinion, ...]
+    """The written opinions that were given before a second ballot."""
     opinions_unreturned: tuple[Seat, ...]
     differing: tuple[DifferingOpinion, ...]
     set_aside: tuple[SetAside, ...]

@@ -48,6 +48,7 @@ class OwnOffice:
     """The standing body's parent organisation."""
     standing_symbol: str = ""
     standing_head: str = ""
+    """The title of the standing body's head, such as ``Giám đốc``."""
     standing_head_name: str = ""
     standing_address: str = ""
     standing_division: str = ""
@@ -55,6 +56,7 @@ class OwnOffice:
     council_lines: tuple[str, ...] = ()
     council_symbol: str = ""
     carried_out_by: tuple[str, ...] = ()
+    """Who has to carry out a decision, besides those it names."""
     copies_to: tuple[str, ...] = ()
     left_out: tuple[str, ...] = ()
     """The default legal bases to omit, by their text."""

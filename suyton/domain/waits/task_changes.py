@@ -21,7 +21,9 @@ class TaskEntry(NamedTuple):
     scope_id: str
     on_behalf_of: str
     awaits_fact: str | None
+    """The JSON of all tasks that are open after an act."""
     tasks_fact: str | None
+    """The JSON of the tasks that an entry of the task chain is about."""
 
 
 @dataclass(frozen=True)

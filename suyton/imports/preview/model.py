@@ -160,6 +160,7 @@ class PlannedChange:
 
     label: str
     names: str
+    """Those whom it concerns, as one text."""
 
 
 @dataclass(frozen=True)
@@ -178,6 +179,7 @@ class ListPreview:
     missing_papers: list[str]
     changes: list[PlannedChange]
     confirms: list[str]
+    """The hashes of the planned changes. Sent with the import, they make it fail if the plan has changed since."""
     is_ready: bool
     recipients: dict[str, int] = field(default_factory=dict)
     """How many different `people`, `collectives` and `units` the spreadsheet names."""

@@ -22,6 +22,7 @@ class FieldShown:
     path: str
     meaning: str
     written: str
+    """The tag to put in the template."""
     example: str
 
 

@@ -55,6 +55,7 @@ class PaperStanding:
     province_id: str
     signer_name: str
     capacity: str
+    """How the signer signed: ``chairman`` or ``for_the_chairman``."""
     recipients: tuple[str, ...]
     """The recipients' names."""
     changes: tuple[LaterChange, ...]

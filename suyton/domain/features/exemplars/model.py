@@ -194,6 +194,7 @@ class Method:
     """The figures before and after. Units that take up the model measure their result by the first."""
     steps: tuple[MethodStep, ...] = ()
     needs: str = ""
+    """What another unit needs in order to apply the method."""
     contact: str = ""
     papers: tuple[DocumentReference, ...] = ()
 
@@ -226,6 +227,7 @@ class Uptake:
 
     begun_on: date
     until: date
+    """The last day of the period in which the unit means to reach its target."""
     before: Decimal
     """The baseline: the unit's own value at the start, in the model's measure."""
     aim: Decimal

@@ -19,6 +19,7 @@ class ShownUptake:
     until: date
     before: Decimal | None = None
     reached: Decimal | None = None
+    """The result, in the model's measure."""
 
 
 @dataclass(frozen=True)

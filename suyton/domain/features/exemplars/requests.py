@@ -67,8 +67,10 @@ class WriteExemplar(OnExemplar):
     gains: tuple[Gain, ...]
     steps: tuple[MethodStep, ...]
     needs: Text = ""
+    """What another unit needs in order to apply the method."""
     contact: str = ""
     people: tuple[str, ...] = ()
+    """The names of everyone in the text or pictures."""
     papers: Files = ()
     endpoint = Endpoint("/method", "Write how it was done")
     example = {"title": "Nhận hồ sơ tại chợ phiên", "sector": "administration",
@@ -191,6 +193,7 @@ class RecordConsent(OnExemplar):
     """The unit records a person's signed consent to be named or pictured in the published exemplary model."""
 
     person: str
+    """The person's name."""
     paper: File = None
     endpoint = Endpoint("/consents", "Record a person's consent", stage="to_publish")
     example = {"person": "Triệu Thị Mai", "paper": example_file("consent", "van-ban-dong-y.pdf")}
@@ -206,6 +209,7 @@ class WithdrawConsent(OnExemplar):
     """Record that a person withdraws consent to appear in an exemplary model, which is unpublished at once."""
 
     person: str
+    """The person's name."""
     endpoint = Endpoint("/consents/end", "Record that a person withdraws consent")
     example = {"person": "Triệu Thị Mai"}
 
@@ -261,6 +265,7 @@ class ReportUptake(OnUptake):
     """The unit reports its result, with evidence."""
 
     reached: Figure
+    """The result, in the model's measure."""
     proof: File = None
     remark: Remark = ""
     endpoint = Endpoint("/uptakes/{unit_id}/result", "Report a result with a model")

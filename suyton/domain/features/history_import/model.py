@@ -106,6 +106,7 @@ class HistoryImport:
     batches: tuple[str, ...]
     """The hashes of the stored documents that hold the planned changes, in order."""
     started_by: str
+    """An account id."""
     started_at: datetime
     stage: ImportStage = ImportStage.NEW
 

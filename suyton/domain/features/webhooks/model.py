@@ -158,6 +158,7 @@ class Subscribe(OnSubscription):
     address: str
     types: tuple[str, ...] = ()
     fresh_key: Annotated[str, LookedUp] = ""
+    """The new public key."""
     signing_key: Annotated[str, LookedUp] = ""
     """The private key, encrypted for storage in the database."""
     endpoint = Endpoint("", "Subscribe another system to events")
@@ -188,6 +189,7 @@ class ChangeKey(OnSubscription):
     """Rotate the signing key. For a week, messages are also signed with the previous key."""
 
     fresh_key: Annotated[str, LookedUp] = ""
+    """The new public key."""
     signing_key: Annotated[str, LookedUp] = ""
     endpoint = Endpoint("/key", "Sign with a new key", stage="live")
 

@@ -21,6 +21,7 @@ class Complaint:
     """The response to the complaint."""
     answered_at: datetime | None = None
     answerer: Role = Role.STANDING_OFFICER
+    """The role that must answer."""
     is_settled: bool = False
     """Whether the contested result has been changed, or is being reconsidered."""
     about: str = ""

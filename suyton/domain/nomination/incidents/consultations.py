@@ -48,6 +48,7 @@ class Consultation(Part):
     """The agency's opinion, or why there is none."""
     answered_at: datetime | None = None
     remark: str = ""
+    """The reason that the agency gave with its answer."""
     letter: str = ""
     """The letter's number, if the request went on paper. The standing body then enters the answer.
     """

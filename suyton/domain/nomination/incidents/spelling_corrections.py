@@ -20,6 +20,7 @@ class SpellingCorrection(Part):
 
     at: datetime
     corrected_by: str
+    """The officer's name."""
     reason: str
     old_line: str
     """The nominee's name, post and unit as papers printed them before."""

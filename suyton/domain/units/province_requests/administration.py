@@ -69,6 +69,7 @@ class SeatCouncil(OnProvinceSettings):
 
     founding_decision: str
     chair: str
+    """The chair's account id; `vice_chairs` are account ids too."""
     vice_chairs: tuple[str, ...] = ()
     committee: tuple[str, ...] = ()
     """The members who also sit on its standing committee."""
@@ -96,6 +97,7 @@ class DemandKeys(OnProvinceSettings):
     """Replace the set of roles that need a passkey besides the password to sign, issue or assign roles."""
 
     keyed_roles: tuple[str, ...] = ()
+    """The roles whose holders need a passkey."""
     endpoint = Endpoint("/keys", "Choose the roles that need a passkey")
     example = {"keyed_roles": ["chairman", "vice_chairman", "records_clerk", "administrator"]}
     refusals = [errors.OfficeUnknown, errors.OwnPasskeyMissing]

@@ -170,6 +170,7 @@ class DropFile(OnProvinceSettings):
     """Remove an uploaded certificate authority, revocation list or signature image."""
 
     place: str
+    """The file's path, such as `pictures/pho-chu-tich.png`."""
     reason: Reason
     endpoint = Endpoint("/files/end", "Stop using an authority, its list or a picture")
     example = {"place": "pictures/pho-chu-tich.png", "reason": "Thay ảnh mới"}
