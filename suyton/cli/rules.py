@@ -279,13 +279,13 @@ def diff_packs(
 @print_yielded_lines
 def list_acts(case: str) -> Iterator[str]:
     """List who may do what, at which stage of a case."""
-    procedures = [procedure for procedure in PROCEDURES if case in {"", procedure.noun}]
+    procedures = [procedure for procedure in PROCEDURES if case in {"", procedure.case_type}]
     if not procedures:
-        case_types = ", ".join(procedure.noun for procedure in PROCEDURES)
+        case_types = ", ".join(procedure.case_type for procedure in PROCEDURES)
         raise NotInPacksError(f"There are no acts on “{case}”. These have acts: {case_types}.")
 
     for procedure in procedures:
-        yield procedure.noun
+        yield procedure.case_type
         for transition in procedure.transitions:
             reason_note = " (with a reason)" if transition.needs_reason else ""
             yield f"  {transition.act}: {', '.join(transition.roles)}{reason_note}"

@@ -116,8 +116,8 @@ class Transition(Generic[ActT, StageT]):
     tag: str
     """The event type of the audit entry, ``source:subject:act``."""
     needs_reason: bool = False
-    back: ActT | None = None
-    """The undo: the act that reverses this one if it was a mistake."""
+    undone_by: ActT | None = None
+    """The act that reverses this one if it was a mistake."""
     departures: tuple[Departure, ...] = field(default=(), kw_only=True)
     """The audit exceptions: the kinds under which the auditor finds the act."""
     signal: str = ""
@@ -128,7 +128,7 @@ class Transition(Generic[ActT, StageT]):
     """Whether the bloc's other units and consulted agencies may read the reason, facts and files of its audit entry."""
     notice: str = ""
     """The notice that the nomination's unit gets when this act arrives as a signal."""
-    blocks: bool = True
+    blocks_stage: bool = True
     """Whether the case's stage waits for a task to do this act. If not, the task runs beside the stage."""
 
 
@@ -146,7 +146,7 @@ def define_transition(
     caused_by: tuple[StrEnum, ...] = (),
     bloc_may_read: bool = False,
     notice: str = "",
-    blocks: bool = True,
+    blocks_stage: bool = True,
 ) -> Transition[ActT, StageT]:
     """Define a row of a procedure: the roles ``by`` may do the act at the stages ``at``, and it leads to ``to``.
 
@@ -160,12 +160,12 @@ def define_transition(
         roles=by,
         tag=tag,
         needs_reason=needs_reason,
-        back=undone_by,
+        undone_by=undone_by,
         signal=signal,
         caused_by=caused_by,
         bloc_may_read=bloc_may_read,
         notice=notice,
-        blocks=blocks,
+        blocks_stage=blocks_stage,
         departures=departures,
     )
 
@@ -185,10 +185,10 @@ class Permit(Generic[ActT, StageT]):
 class Procedure(Generic[ActT, StageT]):
     """All transitions of one type of case. An act may have several, for different stages."""
 
-    noun: str
-    """The case type, such as ``round``."""
+    case_type: str
+    """Such as ``round``."""
     transitions: tuple[Transition[ActT, StageT], ...]
-    binds: bool = False
+    needs_passkey: bool = False
     """Whether its acts bind the province or grant authority, and so need a passkey confirmation."""
 
     def permit(
@@ -241,7 +241,7 @@ class Procedure(Generic[ActT, StageT]):
 
     def check_proved(self, actor: Actor) -> None:
         """Raise AccountRequiresPasskey if this procedure's acts need a passkey and the actor has not confirmed with one yet."""
-        if self.binds and actor.is_unproved:
+        if self.needs_passkey and actor.is_unproved:
             raise errors.AccountRequiresPasskey()
 
     def open_acts(self, stage: StageT, actor: Actor, scopes: Scopes, at: datetime) -> tuple[ActT, ...]:
@@ -276,7 +276,7 @@ class Procedure(Generic[ActT, StageT]):
 
 
 def build_undoable_last_act(permission: Permit[ActT, StageT]) -> LastAct | None:
-    if permission.transition.back not in STATE_RESTORING_ACTS:
+    if permission.transition.undone_by not in STATE_RESTORING_ACTS:
         return None
     capacity = permission.capacity
     return LastAct(permission.transition.act.value, capacity.role, capacity.scope_id)

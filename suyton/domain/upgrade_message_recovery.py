@@ -142,7 +142,9 @@ def list_unsent_acts_of_decision(
 
     if decision.stage is DecisionStage.ISSUED:
         for batch in decision_signals.derive_signals(ListChange(DecisionAct.ISSUE, decision, decision)):
-            yield from ((case_id, act) for case_id, act in batch.acts if batch.reopens or case_id in reserved_ids)
+            yield from (
+                (case_id, act) for case_id, act in batch.acts if batch.reaches_ended_cases or case_id in reserved_ids
+            )
 
 
 def list_unsent_withdrawals(

@@ -25,12 +25,12 @@ class ChainEnd(NamedTuple):
 
 def map_chain_ends(entries: Iterable[PositionedEntry]) -> dict[str, ChainEnd]:
     """Map each chain to the last of its ``entries``, which are in the log's order."""
-    sealed_entries = (entry.sealed for entry in entries)
+    sealed_entries = (entry.sealed_entry for entry in entries)
     return {sealed.entry.chain: ChainEnd(sealed.sequence, sealed.hash) for sealed in sealed_entries}
 
 
 def count_without_data(proofs: Iterable[Proof]) -> int:
-    return sum(not proof.told for proof in proofs)
+    return sum(not proof.personal_data_json for proof in proofs)
 
 
 @dataclass(frozen=True)

@@ -25,6 +25,6 @@ def test_every_new_act_needs_a_field_that_the_case_does_not_supply():
     for request_classes in REQUESTS_BY_CASE.values():
         for request_class in request_classes:
             if "endpoint" in vars(request_class) and not needs_input(request_class):
-                acts_without_input[request_class.procedure.noun].add(get_request_name(request_class))
+                acts_without_input[request_class.procedure.case_type].add(get_request_name(request_class))
     acts_without_input["decision"].remove("clear_draft")  # not optional: it is the task of the only role that may do it
     assert acts_without_input == RELEASED_ACTS_WITHOUT_INPUT

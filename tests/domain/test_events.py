@@ -20,12 +20,12 @@ KINDS = [kind for kinds in EVENT_TYPES.values() for kind in kinds]
 def test_every_procedure_gives_its_events():
     modules = walk_packages(suyton.domain.__path__, "suyton.domain.")
     nouns = {
-        member.noun
+        member.case_type
         for module in modules
         for member in vars(import_module(module.name)).values()
         if isinstance(member, Procedure)
     }
-    assert nouns == {procedure.noun for procedure in PROCEDURES}
+    assert nouns == {procedure.case_type for procedure in PROCEDURES}
 
 
 def test_what_the_repository_enters_by_itself_has_a_type_too():

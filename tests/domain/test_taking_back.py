@@ -23,9 +23,9 @@ from tests.factories.act_samples import UNDOABLE_NOUNS
 def test_every_act_of_a_person_has_a_way_back(noun):
     for row in CASE_TYPES[noun].procedure.transitions:
         if row.roles != (Role.PROCESS,):
-            assert (row.back is None) == (row.act in FINAL_ACTS), row.act
+            assert (row.undone_by is None) == (row.act in FINAL_ACTS), row.act
         else:  # only another signal can reverse it
-            assert row.back is None or row.back in LIST_SIGNALS, row.act
+            assert row.undone_by is None or row.undone_by in LIST_SIGNALS, row.act
 
 
 def test_an_act_that_came_in_between_is_not_undone_too():

@@ -78,7 +78,7 @@ def _find_rows() -> Iterator[Row]:
     for module in pkgutil.walk_packages(suyton.domain.__path__, "suyton.domain."):
         for attribute in vars(importlib.import_module(module.name)).values():
             if isinstance(attribute, Procedure):
-                procedures_by_noun[attribute.noun] = attribute
+                procedures_by_noun[attribute.case_type] = attribute
     for case_type, procedure in sorted(procedures_by_noun.items()):
         yield from (Row(case_type, transition) for transition in procedure.transitions)
 

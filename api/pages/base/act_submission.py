@@ -119,7 +119,7 @@ async def submit_acts_in_order(
     refused if the case has changed since `seen_revision`.
     """
     receipts: list[AnyReceipt] = []
-    chain = f"{requests[0].procedure.noun}:{case_id}"
+    chain = f"{requests[0].procedure.case_type}:{case_id}"
     expected_revision = await run_in_threadpool(find_expected_revision, ctx, chain, seen_revision)
     for position, request in enumerate(requests):
         try:

@@ -15,7 +15,7 @@ from suyton.domain.round.procedure import PROCEDURE as OF_ROUNDS
 from suyton.domain.sitting.procedure import PROCEDURE as OF_SITTINGS
 
 _ACT_TAGS_BY_CASE_TYPE: Mapping[str, frozenset[tuple[str, str]]] = {
-    procedure.noun: frozenset((row.act.value, row.tag) for row in procedure.transitions)
+    procedure.case_type: frozenset((row.act.value, row.tag) for row in procedure.transitions)
     for procedure in (OF_NOMINATIONS, OF_ROUNDS, OF_SITTINGS, OF_DECISIONS)
 }
 

@@ -141,7 +141,7 @@ def authenticate_read_only_post(
 def identify_user_by_session(request: Request, now: datetime) -> Identity | None:
     """Return the identity of the browser's session, unless it still awaits a passkey."""
     identity = _identify_by_cookie(request, now)
-    return identity if identity and identity.session and not identity.session.awaits_key else None
+    return identity if identity and identity.session and not identity.session.awaits_passkey else None
 
 
 def find_session(request: Request, now: datetime) -> SignInSession | None:
@@ -263,7 +263,7 @@ def start_session(
             secure=settings.cookie_secure,
             samesite="lax",
         )
-    log.info("sign_in.done", extra={"account": account.id, "awaits_key": session.awaits_key})
+    log.info("sign_in.done", extra={"account": account.id, "awaits_key": session.awaits_passkey})
     return secret, session
 
 

@@ -322,10 +322,14 @@ class EntryBuilder:
 
 
 def _build_question_error(entry: SpreadsheetEntry, column: Column, question: Question) -> CellError:
-    if column.ambiguous and len(question.options) > 1:
+    if column.ambiguity_message_key and len(question.options) > 1:
         *other_meanings, last_meaning = question.options.values()
         return entry.build_cell_error(
-            column.id, column.ambiguous, given=question.text, others=", ".join(other_meanings), last=last_meaning
+            column.id,
+            column.ambiguity_message_key,
+            given=question.text,
+            others=", ".join(other_meanings),
+            last=last_meaning,
         )
     return entry.build_cell_error(column.id, column.not_understood, given=question.text, heading=column.heading)
 

@@ -42,7 +42,7 @@ class ColumnPatterns:
     """Whether a value left of the name may be written only in the first row of its group."""
     split: Callable[[str], Sequence[str]] | None = None
     """Splits a cell into its values, if a row may have several. Each makes an entry of its own."""
-    repeats: bool = False
+    may_repeat: bool = False
     """Whether a table may have several columns for the field."""
     has_subheadings: bool = False
     """Whether all columns under its heading belong to it, as day, month and year do to a date of birth."""
@@ -346,7 +346,7 @@ class HeaderReader:
             is_own_heading = matches_lowest_heading or any(
                 other_spec.extract_value_from_title(lowest_text) for other_spec in self._field_specs
             )
-            may_repeat = field_spec.column_patterns.split or (field_spec.column_patterns.repeats and is_own_heading)
+            may_repeat = field_spec.column_patterns.split or (field_spec.column_patterns.may_repeat and is_own_heading)
             is_repeat = may_repeat and (not lacks_accents or columns_of_field <= doubtful_columns)
 
             field_takes_column = not columns_of_field or is_continued or is_part or is_repeat

@@ -56,7 +56,7 @@ class Column:
     """Reads a text, in place of the choices and `guess`."""
     not_understood: str = "cell_fault.no_choice"
     """The wording key of the error for a text that is not understood."""
-    ambiguous: str = ""
+    ambiguity_message_key: str = ""
     """The wording key to use instead if the text has several meanings, which it gets as `others` and `last`."""
     column_patterns: ColumnPatterns = field(default_factory=ColumnPatterns)
     asks_if_empty: bool = False

@@ -494,7 +494,7 @@ class _TableFinder:
         repeated_fields = {
             field_spec.id
             for field_spec in self._field_specs
-            if field_spec.column_patterns.split or field_spec.column_patterns.repeats
+            if field_spec.column_patterns.split or field_spec.column_patterns.may_repeat
         }
         rows: dict[int, Row] = {}
         for top, left, bottom, right in self._page.merged:

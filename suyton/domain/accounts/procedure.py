@@ -89,6 +89,6 @@ PROCEDURE: Procedure[PersonAct, PersonStage] = Procedure(
             by=_ADMINISTRATOR_OR_SERVICE, tag=REOPENED_TAG, needs_reason=True, departure=USUAL,
         ),
     ),
-    binds=True,
+    needs_passkey=True,
 )
 # fmt: on

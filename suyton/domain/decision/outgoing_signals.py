@@ -39,12 +39,12 @@ def derive_signals(change: ListChange[Decision]) -> Iterator[Signals]:
             yield Signals(list_acts_on_send_back(decision))
         case DecisionAct.ISSUE | DecisionAct.ISSUE_ON_PAPER | DecisionAct.CORRECT_ENTRY:
             changes_earlier_awards = not decision.kind.is_grant_or_forward
-            yield Signals(list_acts_on_issue(decision), reopens=changes_earlier_awards)
+            yield Signals(list_acts_on_issue(decision), reaches_ended_cases=changes_earlier_awards)
             was_number_or_date_corrected = bool(decision.numbers_before)
             if was_number_or_date_corrected:
-                yield Signals(list_acts_on_renumbering(decision), reopens=True)
+                yield Signals(list_acts_on_renumbering(decision), reaches_ended_cases=True)
         case DecisionAct.ANNUL_ENTRY:
-            yield Signals(list_acts_on_annulment(decision), reopens=True)
+            yield Signals(list_acts_on_annulment(decision), reaches_ended_cases=True)
 
 
 def build_release_act(decision: Decision, key: str) -> ListAct:

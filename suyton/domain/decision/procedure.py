@@ -199,6 +199,6 @@ PROCEDURE: Procedure[DecisionAct, DecisionStage] = Procedure(
             tag="standing:decision:reassigned", needs_reason=True, departure=USUAL,
         ),
     ),
-    binds=True,
+    needs_passkey=True,
 )
 # fmt: on

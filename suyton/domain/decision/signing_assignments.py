@@ -64,7 +64,7 @@ PROCEDURE: Procedure[AssignmentAct, AssignmentStage] = Procedure(
             tag=ENDED, needs_reason=True, departure=USUAL,
         ),
     ),
-    binds=True,
+    needs_passkey=True,
 )
 # fmt: on
 

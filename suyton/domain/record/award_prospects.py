@@ -32,14 +32,14 @@ class Prospect:
     ground_id: str
     used: tuple[str, ...]
     """The facts of past years that support it."""
-    lacking: Gap = ()
+    missing_fact: Gap = ()
     """The one fact about past years that is missing, if any."""
     to_come: tuple[Gap, ...] = ()
     """All facts that the award year must still bring."""
 
     @property
     def reveals_discipline(self) -> bool:
-        return any(map(codes_reveal_discipline, (self.used, self.lacking, *self.to_come)))
+        return any(map(codes_reveal_discipline, (self.used, self.missing_fact, *self.to_come)))
 
 
 @dataclass(frozen=True)
@@ -93,7 +93,7 @@ class ProspectFinder:
             ):
                 continue
             prospect = self._judge(candidate, record)
-            if prospect and (prospect.award_id not in prospects_by_award_id or not prospect.lacking):
+            if prospect and (prospect.award_id not in prospects_by_award_id or not prospect.missing_fact):
                 prospects_by_award_id[prospect.award_id] = prospect
         return tuple(prospects_by_award_id.values())
 
@@ -168,7 +168,7 @@ class ProspectFinder:
             award_id=claim.award_id,
             ground_id=claim.ground_id,
             used=tuple(dict.fromkeys(proof)),
-            lacking=past_gaps[0] if past_gaps else (),
+            missing_fact=past_gaps[0] if past_gaps else (),
             to_come=tuple(dict.fromkeys(gaps_to_come)),
         )
 

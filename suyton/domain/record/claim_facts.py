@@ -37,7 +37,7 @@ class RuleResult(NamedTuple):
     """
 
     answer: Answer
-    proof: tuple[str, ...] = ()
+    used_facts: tuple[str, ...] = ()
     """Descriptions of the recorded facts that the rule read."""
     remedies: tuple[str, ...] = ()
     """The codes of the facts or papers that would change the answer."""
@@ -339,7 +339,7 @@ def reject_as_already_rewarded(rewards: list[Honour], rewarded_param: tuple[str,
     cancellations = sorted({f"cancellation:{honour.award_id}:{honour.year}" for honour in rewards})
     proof = tuple(sorted(describe_honour(honour) for honour in rewards))
     params = (rewarded_param, ("awards", ", ".join(award_ids)))
-    return RuleResult(Answer.NOT_ELIGIBLE, proof=proof, remedies=(*remedies, *cancellations), params=params)
+    return RuleResult(Answer.NOT_ELIGIBLE, used_facts=proof, remedies=(*remedies, *cancellations), params=params)
 
 
 def join_years(years: Iterable[int]) -> str:

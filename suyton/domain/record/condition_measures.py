@@ -40,19 +40,19 @@ def _judge_rating_condition(claim_facts: ClaimFacts, condition: Condition, year:
     proof = tuple(map(describe_rating, ratings))
     accepted_ratings = [rating for rating in ratings if rating.level in condition.any_of]
     if accepted_ratings and len(accepted_ratings) == len(ratings):
-        return RuleResult(Answer.ELIGIBLE, proof=proof)
+        return RuleResult(Answer.ELIGIBLE, used_facts=proof)
     if accepted_ratings:  # two ratings contradict each other until one is struck
-        return RuleResult(Answer.CANNOT_TELL, proof=proof, remedies=(f"rating:{year}",))
+        return RuleResult(Answer.CANNOT_TELL, used_facts=proof, remedies=(f"rating:{year}",))
 
     # There is one official rating a year, so a rating once given is final.
     answer = Answer.NOT_ELIGIBLE if ratings else claim_facts.judge_missing_fact(year)
-    return RuleResult(answer, proof=proof, remedies=(f"rating:{year}",))
+    return RuleResult(answer, used_facts=proof, remedies=(f"rating:{year}",))
 
 
 def _judge_honour_condition(claim_facts: ClaimFacts, condition: Condition, year: int) -> RuleResult:
     honours = [honour for honour in claim_facts.honours_by_year.get(year, ()) if honour.award_id in condition.any_of]
     if honours:
-        return RuleResult(Answer.ELIGIBLE, proof=tuple(describe_honour(honour) for honour in honours))
+        return RuleResult(Answer.ELIGIBLE, used_facts=tuple(describe_honour(honour) for honour in honours))
     remedies = tuple(f"honour:{code}:{year}" for code in condition.any_of if code not in RATING_LEVELS)
     return RuleResult(claim_facts.judge_missing_fact(year), remedies=remedies)
 
@@ -61,14 +61,14 @@ def _judge_rating_or_honour(claim_facts: ClaimFacts, condition: Condition, year:
     rating_result = _judge_rating_condition(claim_facts, condition, year)
     honour_result = _judge_honour_condition(claim_facts, condition, year)
     answer = combine_answers_with_or((rating_result.answer, honour_result.answer))
-    proof = rating_result.proof + honour_result.proof
+    proof = rating_result.used_facts + honour_result.used_facts
     params = (
         ("levels", ", ".join([code for code in condition.any_of if code in RATING_LEVELS])),
         ("awards", ", ".join([code for code in condition.any_of if code not in RATING_LEVELS])),
     )
     if answer is Answer.ELIGIBLE:
-        return RuleResult(answer, proof=proof, params=params)
-    return RuleResult(answer, proof=proof, remedies=rating_result.remedies + honour_result.remedies, params=params)
+        return RuleResult(answer, used_facts=proof, params=params)
+    return RuleResult(answer, used_facts=proof, remedies=rating_result.remedies + honour_result.remedies, params=params)
 
 
 def _judge_minimum_ratio_condition(claim_facts: ClaimFacts, condition: Condition, year: int) -> RuleResult:
@@ -77,9 +77,9 @@ def _judge_minimum_ratio_condition(claim_facts: ClaimFacts, condition: Condition
     proof = tuple(f"share {year}: {share_name} {ratio}" for ratio in ratios)
     params = (("at_least", str(condition.at_least or "")),)
     if any(_is_ratio_at_least(ratio, condition.at_least) for ratio in ratios):
-        return RuleResult(Answer.ELIGIBLE, proof=proof, params=params)
+        return RuleResult(Answer.ELIGIBLE, used_facts=proof, params=params)
     answer = Answer.NOT_ELIGIBLE if ratios else claim_facts.judge_missing_declaration(year)
-    return RuleResult(answer, proof=proof, remedies=(f"share:{share_name}:{year}",), params=params)
+    return RuleResult(answer, used_facts=proof, remedies=(f"share:{share_name}:{year}",), params=params)
 
 
 def _is_ratio_at_least(value: Ratio, minimum: Ratio | None) -> bool:
@@ -97,13 +97,13 @@ def _judge_member_honours(claim_facts: ClaimFacts, condition: Condition, year: i
     proof = tuple(f"member_honours {year}: {award_id} {count}" for award_id, count in counts_by_award_id.items())
     params = (("count", str(condition.count)),)
     if max(counts_by_award_id.values(), default=0) >= condition.count:
-        return RuleResult(Answer.ELIGIBLE, proof=proof, params=params)
+        return RuleResult(Answer.ELIGIBLE, used_facts=proof, params=params)
 
     # One member may hold several awards, so the total is only an upper bound.
     is_possible = sum(counts_by_award_id.values()) >= condition.count
     remedies = tuple(f"member_honours:{award_id}:{year}" for award_id in condition.any_of)
     answer = Answer.CANNOT_TELL if is_possible else claim_facts.judge_missing_fact(year)
-    return RuleResult(answer, proof=proof, remedies=remedies, params=params)
+    return RuleResult(answer, used_facts=proof, remedies=remedies, params=params)
 
 
 def _judge_no_discipline(claim_facts: ClaimFacts, condition: Condition, year: int) -> RuleResult:
@@ -114,7 +114,7 @@ def _judge_no_discipline(claim_facts: ClaimFacts, condition: Condition, year: in
     ]
     if disciplines:
         proof = tuple(describe_discipline(discipline) for discipline in disciplines)
-        return RuleResult(Answer.NOT_ELIGIBLE, proof=proof, remedies=(f"discipline:{year}",))
+        return RuleResult(Answer.NOT_ELIGIBLE, used_facts=proof, remedies=(f"discipline:{year}",))
     if year in claim_facts.known_years:
         return RuleResult(Answer.ELIGIBLE)
     return RuleResult(Answer.CANNOT_TELL, remedies=(f"known_year:{year}",))
@@ -127,7 +127,7 @@ def _judge_attestation(claim_facts: ClaimFacts, condition: Condition, year: int)
     """
     attested_fact = condition.any_of[0]
     if past_award_proof := next(filter(None, map(claim_facts.list_proof_of_past_awards, condition.held)), None):
-        return RuleResult(Answer.ELIGIBLE, proof=past_award_proof, code="attested.held")
+        return RuleResult(Answer.ELIGIBLE, used_facts=past_award_proof, code="attested.held")
 
     # Under a former name the condition may have been stricter, so a denial under that name is ignored.
     year_attestations = claim_facts.attestations_by_year.get(year, ())
@@ -145,11 +145,11 @@ def _judge_attestation(claim_facts: ClaimFacts, condition: Condition, year: int)
     is_proven = any(attestation.holds and attestation.evidence for attestation in attestations)
     is_denied = any(not attestation.holds for attestation in attestations)
     if is_proven and is_denied:
-        return RuleResult(Answer.CANNOT_TELL, proof=proof, remedies=remedies)
+        return RuleResult(Answer.CANNOT_TELL, used_facts=proof, remedies=remedies)
     if is_proven:
-        return RuleResult(Answer.ELIGIBLE, proof=proof)
+        return RuleResult(Answer.ELIGIBLE, used_facts=proof)
     if is_denied:
-        return RuleResult(Answer.NOT_ELIGIBLE, proof=proof, remedies=remedies)
+        return RuleResult(Answer.NOT_ELIGIBLE, used_facts=proof, remedies=remedies)
 
     # What is attested of another deed may be true of this one too, so the appraiser is asked even in a closed year.
     is_attested_of_other_deed = any(
@@ -158,7 +158,7 @@ def _judge_attestation(claim_facts: ClaimFacts, condition: Condition, year: int)
         for attestation in claim_facts.record.attestations
     )
     answer = Answer.CANNOT_TELL if is_attested_of_other_deed else claim_facts.judge_missing_declaration(year)
-    return RuleResult(answer, proof=proof, remedies=remedies)
+    return RuleResult(answer, used_facts=proof, remedies=remedies)
 
 
 def _judge_each_year(judge_year: YearRule, claim_facts: ClaimFacts, condition: Condition) -> RuleResult:
@@ -167,16 +167,16 @@ def _judge_each_year(judge_year: YearRule, claim_facts: ClaimFacts, condition: C
     results = [_judge_year_rule_and_discipline(judge_year, claim_facts, condition, year) for year in years]
     answer = combine_answers_with_and([result.answer for result in results])
     params = (("years", join_years(years)), ("accepted", ", ".join(condition.any_of)), *results[-1].params)
-    proof = tuple(sorted([description for result in results for description in result.proof]))
+    proof = tuple(sorted([description for result in results for description in result.used_facts]))
     if answer is Answer.ELIGIBLE:
-        return RuleResult(answer=answer, proof=proof, params=params, code=results[-1].code)
+        return RuleResult(answer=answer, used_facts=proof, params=params, code=results[-1].code)
 
     params += (
         ("failing", _join_years_with_answer(Answer.NOT_ELIGIBLE, years, results)),
         ("unknown", _join_years_with_answer(Answer.CANNOT_TELL, years, results)),
     )
     remedies = tuple(code for result in results for code in result.remedies)
-    return RuleResult(answer, proof=proof, remedies=remedies, params=params)
+    return RuleResult(answer, used_facts=proof, remedies=remedies, params=params)
 
 
 def _judge_year_rule_and_discipline(
@@ -186,13 +186,13 @@ def _judge_year_rule_and_discipline(
     discipline_answer = claim_facts.judge_year_under_discipline(year)
     if discipline_answer is Answer.ELIGIBLE or judge_year is _judge_no_discipline:
         return result
-    proof = result.proof + tuple(
+    proof = result.used_facts + tuple(
         describe_discipline(discipline) for discipline in claim_facts.list_disciplines_in_year(year)
     )
     remedies = (*list_discipline_remedies(discipline_answer, year), *result.remedies)
     return RuleResult(
         combine_answers_with_and((result.answer, discipline_answer)),
-        proof=proof,
+        used_facts=proof,
         remedies=remedies,
         params=result.params,
     )
@@ -260,12 +260,12 @@ def _judge_initiative_condition(claim_facts: ClaimFacts, condition: Condition) -
         ("count", str(condition.count)),
     )
     if len(initiatives) >= condition.count:
-        return RuleResult(Answer.ELIGIBLE, proof=proof, params=params)
+        return RuleResult(Answer.ELIGIBLE, used_facts=proof, params=params)
 
     are_years_complete = all(year in claim_facts.known_years for year in years)
     answer = Answer.NOT_ELIGIBLE if are_years_complete else Answer.CANNOT_TELL
     return RuleResult(
-        answer, proof=proof, remedies=tuple(f"initiative:{scope}" for scope in condition.any_of), params=params
+        answer, used_facts=proof, remedies=tuple(f"initiative:{scope}" for scope in condition.any_of), params=params
     )
 
 
@@ -277,8 +277,8 @@ def _judge_leads_bloc(claim_facts: ClaimFacts, condition: Condition) -> RuleResu
         return RuleResult(Answer.CANNOT_TELL, remedies=(f"scores:{year}",), params=params)
     proof = (f"scores {year}: {'leads' if leads_bloc else 'does not lead'} the bloc",)
     if leads_bloc:
-        return RuleResult(Answer.ELIGIBLE, proof=proof, params=params)
-    return RuleResult(Answer.NOT_ELIGIBLE, proof=proof, remedies=(f"scores:{year}",), params=params)
+        return RuleResult(Answer.ELIGIBLE, used_facts=proof, params=params)
+    return RuleResult(Answer.NOT_ELIGIBLE, used_facts=proof, remedies=(f"scores:{year}",), params=params)
 
 
 def _judge_movement_duration(claim_facts: ClaimFacts, condition: Condition) -> RuleResult:
@@ -288,8 +288,8 @@ def _judge_movement_duration(claim_facts: ClaimFacts, condition: Condition) -> R
         return RuleResult(Answer.CANNOT_TELL, remedies=("movement_years",), params=params)
     proof = (f"movement: {duration_years} years",)
     if duration_years >= condition.count:
-        return RuleResult(Answer.ELIGIBLE, proof=proof, params=params)
-    return RuleResult(Answer.NOT_ELIGIBLE, proof=proof, remedies=("movement_years",), params=params)
+        return RuleResult(Answer.ELIGIBLE, used_facts=proof, params=params)
+    return RuleResult(Answer.NOT_ELIGIBLE, used_facts=proof, remedies=("movement_years",), params=params)
 
 
 def _judge_never_held(claim_facts: ClaimFacts, _: Condition) -> RuleResult:
@@ -314,7 +314,7 @@ def _judge_foreigner(claim_facts: ClaimFacts, _: Condition) -> RuleResult:
 
 def _judge_never_disciplined(claim_facts: ClaimFacts, _: Condition) -> RuleResult:
     if own_disciplines := [discipline for discipline in claim_facts.record.disciplines if not discipline.of_member]:
-        return RuleResult(Answer.NOT_ELIGIBLE, proof=tuple(sorted(map(describe_discipline, own_disciplines))))
+        return RuleResult(Answer.NOT_ELIGIBLE, used_facts=tuple(sorted(map(describe_discipline, own_disciplines))))
     year = claim_facts.claim.year
     answer = claim_facts.judge_by_attestations(NEVER_DISCIPLINED, year)
     return RuleResult(

@@ -144,7 +144,7 @@ def _judge_years_used_for_same_award(claim_facts: ClaimFacts, ground: Ground) ->
     if earlier_honours:
         result = RuleResult(
             answer=claim_facts.judge_by_attestations(ANOTHER_ACHIEVEMENT, claim.year),
-            proof=tuple(sorted(map(describe_honour, earlier_honours))),
+            used_facts=tuple(sorted(map(describe_honour, earlier_honours))),
             remedies=(f"attestation:{ANOTHER_ACHIEVEMENT}:{claim.year}",),
             params=(("years", join_years(sorted({honour.year for honour in earlier_honours}))),),
         )
@@ -173,7 +173,7 @@ def _build_finding(rule_id: str, code: str, result: RuleResult, citation: Citati
         confirmed=citation.confirmed,
         code=result.code or f"{code}.{result.answer}",
         facts=result.params,
-        used=result.proof,
+        used=result.used_facts,
         would_change=result.remedies,
         ground_id=ground_id,
     )
@@ -202,7 +202,7 @@ def _judge_open_holds(claim_facts: ClaimFacts) -> RuleResult:
 
     proof = tuple(f"hold {cause} since {since}" for since, cause in open_holds)
     remedies = tuple(f"hold_closed:{cause}" for cause in causes)
-    return RuleResult(Answer.NOT_ELIGIBLE, proof=proof, remedies=remedies, params=params)
+    return RuleResult(Answer.NOT_ELIGIBLE, used_facts=proof, remedies=remedies, params=params)
 
 
 def _judge_discipline_period(claim_facts: ClaimFacts) -> RuleResult:
@@ -210,7 +210,7 @@ def _judge_discipline_period(claim_facts: ClaimFacts) -> RuleResult:
     answer = claim_facts.judge_year_under_discipline(year)
     params = (("year", str(year)),)
     proof = tuple(sorted(describe_discipline(discipline) for discipline in claim_facts.list_disciplines_in_year(year)))
-    return RuleResult(answer, proof=proof, remedies=list_discipline_remedies(answer, year), params=params)
+    return RuleResult(answer, used_facts=proof, remedies=list_discipline_remedies(answer, year), params=params)
 
 
 def _judge_achievement_rewarded_once(claim_facts: ClaimFacts) -> RuleResult:
@@ -268,7 +268,9 @@ def _report_excluded_honours(claim_facts: ClaimFacts) -> RuleResult:
     if not descriptions:
         return RuleResult(Answer.ELIGIBLE)
     params = (("awards", ", ".join(sorted({honour.award_id for honour in claim_facts.excluded_honours}))),)
-    return RuleResult(answer=Answer.ELIGIBLE, proof=descriptions, params=params, code="no_sudden_toward_merit.left_out")
+    return RuleResult(
+        answer=Answer.ELIGIBLE, used_facts=descriptions, params=params, code="no_sudden_toward_merit.left_out"
+    )
 
 
 def _report_used_initiatives(claim_facts: ClaimFacts) -> RuleResult:
@@ -284,7 +286,7 @@ def _report_used_initiatives(claim_facts: ClaimFacts) -> RuleResult:
         return RuleResult(Answer.ELIGIBLE)
     descriptions = tuple(f"initiative {initiative_id}: used before" for initiative_id in spent_ids)
     params = (("initiatives", ", ".join(spent_ids)),)
-    return RuleResult(answer=Answer.ELIGIBLE, proof=descriptions, params=params, code="initiative_once.left_out")
+    return RuleResult(answer=Answer.ELIGIBLE, used_facts=descriptions, params=params, code="initiative_once.left_out")
 
 
 GENERAL_RULE_JUDGES: dict[GeneralRuleId, Callable[[ClaimFacts], RuleResult]] = {

@@ -59,7 +59,7 @@ def derive_signals(change: ListChange[BlocRound]) -> Iterator[Signals]:
         case RoundAct.ADOPT_SCORES if round_.readmitted or round_.withdrawn != before.withdrawn:
             yield from _derive_signals_of_corrected_scores(before, round_)
         case RoundAct.CONFIRM_PAPER_COUNT if round_.paper_counts[-1].replaces:
-            yield Signals(list_acts_on_ballot_opening(round_, change.nominations), reopens=True)
+            yield Signals(list_acts_on_ballot_opening(round_, change.nominations), reaches_ended_cases=True)
             yield Signals(_list_acts_on_displacement(before, round_))
         case RoundAct.OPEN_BALLOT | RoundAct.CONFIRM_PAPER_COUNT if second_ballot is None or second_ballot.is_fresh:
             opening_acts = list_acts_on_ballot_opening(round_, change.nominations)
@@ -88,7 +88,7 @@ def _derive_signals_of_corrected_scores(before: BlocRound, round_: BlocRound) ->
         else:
             acts.append((nomination_id, act))
     acts += [(nomination_id, _build_readmission(round_)) for nomination_id in round_.readmitted]
-    yield Signals(acts, reopens=True)
+    yield Signals(acts, reaches_ended_cases=True)
 
 
 def list_acts_on_ballot_opening(round_: BlocRound, nominations: Sequence[Nomination]) -> Iterator[AddressedAct]:

@@ -142,6 +142,6 @@ PROCEDURE: Procedure[ProvinceAct, ProvinceStage] = Procedure(
             tag="clerk:archive:received", departure=USUAL,
         ),
     ),
-    binds=True,
+    needs_passkey=True,
 )
 # fmt: on

@@ -32,7 +32,7 @@ def split_award_cell(text: str) -> list[str]:
         year_groups = re.split(_COMMA_BEFORE_YEAR, line) if starts_with_year else [line]
         for year_group in year_groups:
             awards = _split_where_an_award_follows(year_group, _BETWEEN_AWARDS, splits_before_year=False)
-            years = [split_off_years(split_decision(award).before)[0] for award in awards]
+            years = [split_off_years(split_decision(award).text_before)[0] for award in awards]
             shared_year = ""
             if len([year for year in years if year]) == 1:
                 shared_year = years[0] if starts_with_year else years[-1]
@@ -60,6 +60,6 @@ def _split_where_an_award_follows(text: str, separators: str, *, splits_before_y
 
 
 def _mentions_award_or_rating(text: str) -> bool:
-    _, text_without_years = split_off_years(split_decision(text).before)
+    _, text_without_years = split_off_years(split_decision(text).text_before)
     fact_text = trim(text_without_years)
     return bool(find_award_name(text) or find_award_name(fact_text) or guess_rating(fact_text))

@@ -207,14 +207,14 @@ class HistoryFormat:
             Column(
                 "other_detail",
                 self._format_heading("other_detail"),
-                column_patterns=ColumnPatterns(_OTHER_DETAIL_HEADING, repeats=True),
+                column_patterns=ColumnPatterns(_OTHER_DETAIL_HEADING, may_repeat=True),
                 shown_under=NAME,
             ),
             Column(
                 "workplace",
                 self._format_heading("workplace"),
                 width=30,
-                column_patterns=ColumnPatterns(workplace_pattern, spans_rows=True, repeats=True),
+                column_patterns=ColumnPatterns(workplace_pattern, spans_rows=True, may_repeat=True),
                 has_names=True,
                 shown_under="unit",
             ),
@@ -247,11 +247,11 @@ class HistoryFormat:
                 is_needed=True,
                 parse=self._read_years,
                 not_understood="cell_fault.no_past_year",
-                ambiguous="cell_fault.which_year",
+                ambiguity_message_key="cell_fault.which_year",
                 asks_if_empty=True,
                 lists_values=True,
                 column_patterns=ColumnPatterns(
-                    year_pattern, read_label=heading_parsing.read_year_label, spans_rows=True, repeats=True
+                    year_pattern, read_label=heading_parsing.read_year_label, spans_rows=True, may_repeat=True
                 ),
             ),
             Column(
@@ -274,7 +274,9 @@ class HistoryFormat:
                 self._format_heading("kind"),
                 choices=self._map_labels_to_codes("commendation_kind", CommendationKind),
                 guess=history_phrases.guess_commendation_kind,
-                column_patterns=ColumnPatterns(_COMMENDATION_KIND_HEADING, recognize=_recognize_no_cell, repeats=True),
+                column_patterns=ColumnPatterns(
+                    _COMMENDATION_KIND_HEADING, recognize=_recognize_no_cell, may_repeat=True
+                ),
                 shown_under="award",
             ),
             Column(
@@ -288,7 +290,7 @@ class HistoryFormat:
                 column_patterns=ColumnPatterns(
                     heading_parsing.RATING_HEADING,
                     recognize=history_phrases.guess_rating,
-                    repeats=True,
+                    may_repeat=True,
                 ),
                 shown_under="award",
             ),
@@ -301,7 +303,7 @@ class HistoryFormat:
                 "initiative",
                 self._format_heading("initiative"),
                 width=40,
-                column_patterns=ColumnPatterns(heading_parsing.INITIATIVE_HEADING, repeats=True),
+                column_patterns=ColumnPatterns(heading_parsing.INITIATIVE_HEADING, may_repeat=True),
                 shown_under="award",
             ),
             Column(
@@ -313,7 +315,7 @@ class HistoryFormat:
                     _SCOPE_HEADING,
                     recognize=_recognize_no_cell,
                     read_label=heading_parsing.read_scope_label,
-                    repeats=True,
+                    may_repeat=True,
                 ),
                 asks_if_empty=True,
                 shown_under="award",
@@ -331,7 +333,7 @@ class HistoryFormat:
                 self._format_heading("decision_number"),
                 parse=lambda text: NotUnderstood() if UNCLEAR_MARK in text else Read(text),
                 column_patterns=ColumnPatterns(
-                    number_pattern, read_label=heading_parsing.read_decision_label, repeats=True
+                    number_pattern, read_label=heading_parsing.read_decision_label, may_repeat=True
                 ),
             ),
             Column(
@@ -342,7 +344,7 @@ class HistoryFormat:
                 has_dates=True,
                 column_patterns=ColumnPatterns(
                     _DECISION_DATE_HEADING,
-                    repeats=True,
+                    may_repeat=True,
                 ),
                 shown_under="decision_number",
             ),
@@ -350,7 +352,7 @@ class HistoryFormat:
                 "decided_by",
                 self._format_heading("decided_by"),
                 width=30,
-                column_patterns=ColumnPatterns(body_pattern, repeats=True),
+                column_patterns=ColumnPatterns(body_pattern, may_repeat=True),
                 shown_under="decision_number",
             ),
         ]

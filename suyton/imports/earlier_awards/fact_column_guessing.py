@@ -153,7 +153,7 @@ class _Rivals:
         texts = (*self._headings_by_column[column], *self._cells_by_column[column])
         years = []
         for text in texts:
-            years_text, _ = split_off_years(split_decision(text).before)
+            years_text, _ = split_off_years(split_decision(text).text_before)
             years += re.findall(r"\d{4}", years_text)
         return years
 

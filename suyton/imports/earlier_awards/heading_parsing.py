@@ -82,7 +82,7 @@ _BRACKET_OR_RATING_PREFIX = r"(?i)\(.*|^(x[ếe]p |m[ứu]c |lo[ạa]i )+"
 def read_year_label(title_text: str) -> str:
     """Return the years that a title, a group row or a sheet's name gives to its rows."""
     decision = split_decision(title_text)
-    years_text, text_without_years = split_off_years(decision.before)
+    years_text, text_without_years = split_off_years(decision.text_before)
     phrase = normalize_heading_text(title_text)
     if match_start(_CITATION_OR_NOTE, phrase) or find_all(_BORN_IN, phrase):
         return ""
@@ -91,7 +91,7 @@ def read_year_label(title_text: str) -> str:
         is_own_decision = read_decision_label(title_text) and not match_start(
             _ATTACHED_TO, normalize_phrase(title_text)
         )
-        return find_stated_year(title_text, decision.day) if is_own_decision else ""
+        return find_stated_year(title_text, decision.date_text) if is_own_decision else ""
 
     is_title = find_all(_LIST_TITLE_WORDS, phrase) or find_award_name(text_without_years)
     has_at_most_one_short_word = re.fullmatch(r"\W*(\w{1,5}\W*)?", trim(text_without_years))
@@ -111,7 +111,7 @@ def read_award_label(title_text: str) -> str:
     phrase = normalize_heading_text(title_text)
     if match_start(_NOTE_TOTAL_OR_PERSON, phrase):
         return ""
-    text_before_decision = re.sub(_ANNEX_WORDS_OR_COUNT, "", split_decision(title_text).before)
+    text_before_decision = re.sub(_ANNEX_WORDS_OR_COUNT, "", split_decision(title_text).text_before)
     _, text_without_years = split_off_years(text_before_decision)
     return find_award_name(text_without_years)
 
@@ -119,8 +119,8 @@ def read_award_label(title_text: str) -> str:
 def read_decision_label(title_text: str) -> str:
     """Return the part of a title or group row that gives its decision, or "" if it only cites a legal basis."""
     decision = split_decision(title_text)
-    phrase = normalize_heading_text(decision.before.replace("(", " "))
-    decision_text = title_text[len(decision.before) :]
+    phrase = normalize_heading_text(decision.text_before.replace("(", " "))
+    decision_text = title_text[len(decision.text_before) :]
     is_decision = find_all(_DECISION_WORD, normalize_heading_text(decision_text[:40].replace("(", " ")))
     is_cited = find_all(_CITATION_OR_FORM, phrase) or says_revoked(title_text)
     return decision_text if decision.number and is_decision and not is_cited else ""
@@ -137,7 +137,7 @@ def read_body_label(title_text: str) -> str:
     if annex_match and not split_decision(title_text).number:  # the number is left blank
         return find_body(annex_match[1])
 
-    text_before_bracket = re.sub(r"\(.*", "", split_decision(title_text).before)
+    text_before_bracket = re.sub(r"\(.*", "", split_decision(title_text).text_before)
     _, text_without_years = split_off_years(text_before_bracket)
     text = trim(text_without_years)
     if find_award_name(text) or match_start(_CITATION_OR_PROPOSAL, normalize_heading_text(text)):
@@ -173,7 +173,7 @@ def read_headings(headings: tuple[str, ...], is_award_column: bool) -> dict[str,
     """Return the year, award, decision and awarding body that a column's headings name."""
     values_by_field = {YEAR: "", AWARD: _read_award_heading(headings, is_award_column), AWARDING_BODY: "", NUMBER: ""}
     for heading in headings:  # the lowest heading that names a field counts
-        year, _ = split_off_years(split_decision(heading).before)
+        year, _ = split_off_years(split_decision(heading).text_before)
         if year:
             values_by_field[YEAR] = year
         if is_award_column and (awarding_body := read_body_label(heading)):
@@ -188,7 +188,7 @@ def _read_award_heading(headings: tuple[str, ...], is_award_column: bool) -> str
     names = []
     for heading in dict.fromkeys(headings):
         text_without_hints = re.sub(_FILLING_HINT, "", heading)
-        _, name = split_off_years(split_decision(text_without_hints).before)
+        _, name = split_off_years(split_decision(text_without_hints).text_before)
         names.append(trim(name))
     award_position = next((position for position, name in enumerate(names) if count_awards(name) == 1), len(names))
     names_from_award = names[award_position:]

@@ -18,14 +18,14 @@ MAX_DIFFERENCES_SHOWN = 500
 
 class _DescribedFact(NamedTuple):
     text: str
-    body: str
+    decided_by: str
 
     def __str__(self) -> str:
         return ", ".join(filter(None, self))
 
     def covers(self, parsed_fact: "_DescribedFact") -> bool:
         """Return whether this stored fact includes the newly parsed one. The awarding body's wording may differ."""
-        return self.text == parsed_fact.text and bool(self.body or not parsed_fact.body)
+        return self.text == parsed_fact.text and bool(self.decided_by or not parsed_fact.decided_by)
 
 
 def list_differences(

@@ -201,8 +201,8 @@ class RowFacts:
             return RowPart({INITIATIVE: fragment})
 
         decision = split_decision(fragment)
-        years, fact_text = split_off_years(decision.before)
-        later_years, text_after_decision = split_off_years(decision.after)
+        years, fact_text = split_off_years(decision.text_before)
+        later_years, text_after_decision = split_off_years(decision.text_after)
         fact_text = trim(fact_text)
         deciding_body = decision.body
         if not fact_text and find_award_name(text_after_decision):  # the decision comes first
@@ -215,7 +215,7 @@ class RowFacts:
             self._is_revoked |= is_revoked
             return None
 
-        details = {YEAR: years or later_years, NUMBER: decision.number, DAY: decision.day, BODY: deciding_body}
+        details = {YEAR: years or later_years, NUMBER: decision.number, DAY: decision.date_text, BODY: deciding_body}
         texts_by_field = {field_id: text for field_id, text in details.items() if text}
         if slot.fact_field == RATING and TICK.fullmatch(fact_text):
             fact_text = read_rating_heading(self._table.header.headings_by_column.get(slot.column, ())) or fact_text
@@ -485,12 +485,12 @@ class RowFacts:
         if (
             decision_text
             and texts_by_field.get(NUMBER, decision.number) == decision.number
-            and texts_by_field.get(DAY, decision.day) == decision.day
+            and texts_by_field.get(DAY, decision.date_text) == decision.date_text
         ):
             deciding_body = split_decision(re.sub(_AFTER_CLOSING_BRACKET, "", decision_text)).body
             texts_by_field |= {
                 NUMBER: decision.number,
-                DAY: decision.day,
+                DAY: decision.date_text,
                 BODY: texts_by_field.get(BODY) or deciding_body,
             }
 

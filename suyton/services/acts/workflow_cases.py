@@ -67,7 +67,9 @@ class WorkflowActs:
         if is_new:
             check_printable(self.check_text, request)
 
-        may_restart = request.procedure.noun in {"nomination", "round"} or isinstance(request, REQUESTS_AFTER_CLOSING)
+        may_restart = request.procedure.case_type in {"nomination", "round"} or isinstance(
+            request, REQUESTS_AFTER_CLOSING
+        )
         return (self.sender.load_case(sent_act) if may_restart else None), is_new
 
     def _limit_inherited_roles(self, sent_act: SentAct, stored_case: object) -> SentAct:

@@ -56,7 +56,7 @@ from suyton.services.sitting_and_decision_rules import (
 RequestClass = type[Request[Any]]
 
 _TRIED_ACTS = {
-    (request_class.procedure.noun, request_class.act)
+    (request_class.procedure.case_type, request_class.act)
     for classes in REQUESTS_BY_CASE.values()
     for request_class in classes
 }

@@ -52,12 +52,12 @@ class SentAct:
     @property
     def chain(self) -> str:
         """The case's audit chain id, which is also its workflow id."""
-        return f"{self.request.procedure.noun}:{self.case_id}"
+        return f"{self.request.procedure.case_type}:{self.case_id}"
 
     @property
     def is_on_list_case(self) -> bool:
         """Whether the case is a round, sitting or decision."""
-        return self.request.procedure.noun != "nomination"
+        return self.request.procedure.case_type != "nomination"
 
     @property
     def gives_number(self) -> bool:

@@ -23,10 +23,9 @@ STALLED_SECONDS = 20.0
 
 @dataclass(frozen=True)
 class RepairReport:
-    found: tuple[CaseGap, ...]
-    """The gaps that existed before the repair."""
-    remaining: tuple[CaseGap, ...]
-    """The gaps that a second comparison, after the repair, still found."""
+    gaps_before: tuple[CaseGap, ...]
+    gaps_after: tuple[CaseGap, ...]
+    """Those that a second comparison, after the repair, still found."""
     void_ballots: tuple[str, ...] = ()
     """The ballots that the repair has voided, because their key is gone."""
     keyless_ballots: tuple[str, ...] = ()
@@ -89,8 +88,8 @@ async def repair_all(database: Database, repairs: WorkflowRepairer, *, trust_dat
     if loss and trust_database and not any(case_gap.gap in {Gap.AHEAD, Gap.BUSY} for case_gap in remaining_gaps):
         loss = await run_in_threadpool(database.lost_acts.accept, loss, datetime.now(UTC))
     return RepairReport(
-        found=(*gaps, *pending_work),
-        remaining=(*remaining_gaps, *stalled_work),
+        gaps_before=(*gaps, *pending_work),
+        gaps_after=(*remaining_gaps, *stalled_work),
         void_ballots=void_ballots,
         keyless_ballots=keyless_ballots_after,
         loss=loss,

@@ -100,7 +100,7 @@ def page_of(request: type) -> str:
         return f"/provinces/bac-kan/authorities/acts/{name}"
     if name == "shift_print":
         return f"/provinces/bac-kan/print/acts/{name}"
-    case_type = request.procedure.noun
+    case_type = request.procedure.case_type
     is_on_council_tab = name in {"seat_council", "demand_keys", "confirm_accounts"}
     here = PLACES[case_type][0] if is_on_council_tab else PLACES[case_type][1]
     return f"{here}/acts/{name}"
@@ -117,7 +117,7 @@ def asks_for_key(answer: httpx.Response) -> bool:
 @pytest.mark.parametrize("noun", PLACES)
 async def test_a_binding_act_requires_the_passkey_on_its_page_and_in_the_api(session_user, noun):
     acts = [act for act in list_acts(noun) if act not in SHEET_REQUESTS]
-    binds = acts[0].procedure.binds
+    binds = acts[0].procedure.needs_passkey
     for ago, is_required, some in ((31, binds, acts), (1, False, acts[:1])):
         session_user.age_passkey_check(timedelta(minutes=ago))
         for act in some:

@@ -17,7 +17,7 @@ IN_PROVINCE = (build_initiative("sk-1", "provincial", 2023),)
 def list_awards_in_reach(given: SubjectRecord) -> dict[str, tuple[str, ...]]:
     """Each award within reach, with what lacks."""
     prospects = FINDER.list_prospects(given)
-    return {prospect.award_id: prospect.lacking for prospect in prospects}
+    return {prospect.award_id: prospect.missing_fact for prospect in prospects}
 
 
 @pytest.mark.parametrize(

@@ -53,7 +53,7 @@ async def test_a_user_removes_a_passkey(visitor, populated):
         session,
     )
     with database.engine.begin() as connection:
-        connection.execute(update(SessionRow).values(proved_at=datetime.now(UTC)))
+        connection.execute(update(SessionRow).values(passkey_confirmed_at=datetime.now(UTC)))
     await complete_form(visitor, "/account", "end_key")
     assert not database.passkeys.has_passkey("so-tu-phap")
 

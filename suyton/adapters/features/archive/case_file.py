@@ -161,7 +161,7 @@ def _find_chain_problems(proofs: Mapping[int, Proof], end_statement: EndStatemen
         length, last_hash = ends_by_chain.get(chain, EMPTY_CHAIN)
         if (entry.sequence, entry.previous_hash) != (length + 1, last_hash):
             yield CaseFileProblem("gap", {"case": chain, "line": length + 1})
-        ends_by_chain[chain] = ChainEnd(entry.sequence, hash_text(proof.words))
+        ends_by_chain[chain] = ChainEnd(entry.sequence, hash_text(proof.hashed_json))
 
     if end_statement is None:
         return

@@ -69,7 +69,7 @@ class EmailComposer:
             text=text,
             sent_at=now,
             frequency=frequency,
-            reported=tuple(ids_to_report),
+            covered_ids=tuple(ids_to_report),
         )
 
     def _collect_lines_by_topic(
@@ -150,10 +150,10 @@ def _collect_reported(earlier_emails: Sequence[SentEmail], day: date) -> tuple[s
     for email in earlier_emails:
         if email.day != day and email.is_still_owed:
             continue
-        if email.reported is None:
+        if email.covered_ids is None:
             reported_lines.update(line.removeprefix("- ") for line in email.text.splitlines())
         else:
-            reported_ids.update(email.reported)
+            reported_ids.update(email.covered_ids)
     return reported_ids, reported_lines
 
 

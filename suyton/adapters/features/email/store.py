@@ -28,7 +28,7 @@ class SentEmail:
     """Whether it was a morning e-mail or an immediate one."""
     refusal: str = ""
     """The SMTP error, if the mail server rejected it."""
-    reported: tuple[str, ...] | None = None
+    covered_ids: tuple[str, ...] | None = None
     """The ids of the tasks and notices that the e-mail covers; None if an older version sent it."""
 
     @property

@@ -103,7 +103,13 @@ _BY_TOKEN = _select_caller(
 )
 _BY_SESSION = _select_caller(
     SessionRow,
-    (SessionRow.csrf, SessionRow.expires_at, SessionRow.used_at, SessionRow.proved_at, SessionRow.awaits_key),
+    (
+        SessionRow.csrf,
+        SessionRow.expires_at,
+        SessionRow.used_at,
+        SessionRow.passkey_confirmed_at,
+        SessionRow.awaits_passkey,
+    ),
     *build_live_session_filter(bindparam("at"), bindparam("used_since")),
 )
 
@@ -126,7 +132,7 @@ class Callers(Queries):
             return None
         identity = self._build_identity(rows)
         sign_in_session = SignInSession(identity.account, *rows[0][_CREDENTIAL_COLUMNS])
-        return replace(identity, session=replace(sign_in_session, has_key=identity.has_key))
+        return replace(identity, session=replace(sign_in_session, has_passkey=identity.has_key))
 
     def _build_identity(self, rows: Rows) -> Identity:
         """Build the caller from rows of `_select_caller`: one for each appointment, led bloc year and province."""

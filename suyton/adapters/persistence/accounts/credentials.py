@@ -45,12 +45,10 @@ class SignInSession:
     expires_at: datetime
     used_at: datetime
     """When the user was last active in the session."""
-    proved_at: datetime | None = None
-    """When the user last confirmed with a passkey in the session."""
-    awaits_key: bool = False
+    passkey_confirmed_at: datetime | None = None
+    awaits_passkey: bool = False
     """Whether the password was accepted but the passkey is still required."""
-    has_key: bool = False
-    """Whether the account has a passkey."""
+    has_passkey: bool = False
 
 
 @dataclass(frozen=True)
@@ -303,7 +301,7 @@ class Credentials(Queries):
                     opened_at=at,
                     expires_at=expires_at,
                     used_at=at,
-                    awaits_key=awaits_passkey,
+                    awaits_passkey=awaits_passkey,
                     challenge="",
                 )
             )
@@ -312,8 +310,8 @@ class Credentials(Queries):
                 csrf=csrf_token,
                 expires_at=expires_at,
                 used_at=at,
-                proved_at=None,
-                awaits_key=awaits_passkey,
+                passkey_confirmed_at=None,
+                awaits_passkey=awaits_passkey,
             )
 
     def record_last_use(self, secret: str, at: datetime, *, is_token: bool = False) -> None:

@@ -76,5 +76,5 @@ class Passkeys(Queries):
             row.sign_count = sign_count
             row.used_at = at
             session_row = session.get_one(SessionRow, session_sha256)
-            session_row.proved_at = at
-            session_row.awaits_key = False
+            session_row.passkey_confirmed_at = at
+            session_row.awaits_passkey = False

@@ -56,7 +56,7 @@ def store_messages_of_round(session: Session, before: BlocRound | None, step: St
         case_ids_and_acts = [
             (receiver_id, list_act) for receiver_id, list_act in signals.acts if receiver_id not in missing_ids
         ]
-        store_signals(session, [Signals(case_ids_and_acts, signals.reopens)], step.entry.at)
+        store_signals(session, [Signals(case_ids_and_acts, signals.reaches_ended_cases)], step.entry.at)
 
 
 def list_missing_dossiers(session: Session, round_: BlocRound) -> set[str]:

@@ -145,9 +145,8 @@ class SessionRow(Base):
     opened_at: Mapped[datetime]
     expires_at: Mapped[datetime]
     used_at: Mapped[datetime]
-    proved_at: Mapped[datetime | None]
-    """When the user last confirmed with a passkey."""
-    awaits_key: Mapped[bool]
+    passkey_confirmed_at: Mapped[datetime | None] = mapped_column("proved_at", key="passkey_confirmed_at")
+    awaits_passkey: Mapped[bool] = mapped_column("awaits_key", key="awaits_passkey")
     """Whether the password was accepted but the passkey is still required."""
     challenge: Mapped[str]
 

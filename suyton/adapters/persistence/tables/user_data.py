@@ -60,7 +60,9 @@ class SentEmailRow(Base):
     frequency: Mapped[EmailFrequency] = mapped_column(
         "rhythm", EnumText(EmailFrequency), server_default="morning", key="frequency"
     )
-    reported: Mapped[tuple[str, ...] | None] = mapped_column(Structured(tuple[str, ...]))
+    covered_ids: Mapped[tuple[str, ...] | None] = mapped_column(
+        "reported", Structured(tuple[str, ...]), key="covered_ids"
+    )
     """The ids of the tasks and notices that it covers; NULL if an older version sent it."""
 
 

@@ -135,16 +135,16 @@ _PLAIN_NUMBER = re.compile(r"(?:(?:\S*[\d/]\S*|(?i:q[đd]|s[ốo])\b\S*|[-–])(
 class WrittenDecision:
     """The parts of a text such as “Bằng khen (Quyết định số 12/QĐ-UBND ngày 5/1/2020 của UBND tỉnh)”."""
 
-    before: str
+    text_before: str
     number: str = ""
-    day: str = ""
-    after: str = ""
+    date_text: str = ""
+    text_after: str = ""
     """The text between and after the number and the day."""
 
     @property
     def body(self) -> str:
         """Read the deciding body, whether or not it is a known one."""
-        return _read_body(self.after)
+        return _read_body(self.text_after)
 
 
 @lru_cache(CACHED_TEXTS)
@@ -159,13 +159,13 @@ def split_decision_cell(text: str, *, has_number: bool) -> tuple[str, str, str]:
     """
     decision = split_decision(text)
     number = decision.number
-    text_before = trim(decision.before)
+    text_before = trim(decision.text_before)
     if has_number and not number and (plain_number := _PLAIN_NUMBER.match(text_before[:MAX_PHRASE_LENGTH])):
         number = trim(plain_number[0])
         text_before = text_before[plain_number.end() :]
 
     is_remark = count_awards(text_before) or match_start("không|chưa", normalize_phrase(text_before))
-    return number, decision.day, decision.body or ("" if is_remark else _read_body(text_before))
+    return number, decision.date_text, decision.body or ("" if is_remark else _read_body(text_before))
 
 
 @lru_cache(CACHED_TEXTS)
@@ -186,10 +186,10 @@ def split_decision(text: str) -> WrittenDecision:
     text_between = text[matches[0].end() : matches[-1].start()]
     text_after = f"{trim(text_between)} {text[matches[-1].end() :]}"
     return WrittenDecision(
-        before=text[: matches[0].start()],
+        text_before=text[: matches[0].start()],
         number=number,
-        day=day_match[1] if day_match else "",
-        after=re.sub(r"(?i)^(của|cua|do) ", "", trim(text_after)),
+        date_text=day_match[1] if day_match else "",
+        text_after=re.sub(r"(?i)^(của|cua|do) ", "", trim(text_after)),
     )
 
 

@@ -72,7 +72,7 @@ PROCEDURE: Procedure[SubscriptionAct, SubscriptionStage] = Procedure(
             tag="receiver:subscription:left", departure=USUAL,
         ),
     ),
-    binds=True,
+    needs_passkey=True,
 )
 # fmt: on
 

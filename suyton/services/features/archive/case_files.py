@@ -124,15 +124,15 @@ def _pack_case_zip(
         case.name_on_paper if isinstance(case, Nomination) else case.title,
         _list_cover_lines(database, sources, reader, case),
         [
-            (log_entry.place, _format_entry_author(actors, log_entry.sealed), log_entry.sealed.entry)
+            (log_entry.position, _format_entry_author(actors, log_entry.sealed_entry), log_entry.sealed_entry.entry)
             for log_entry in log_entries
         ],
         sources.issuing_offices(case.province_id),
         sources.get_vietnamese_label,
     )
-    last_entry_at = log_entries[-1].sealed.entry.at
+    last_entry_at = log_entries[-1].sealed_entry.entry.at
     history_paper = sources.renderer.render(DocumentKind.CASE_HISTORY, history_content, last_entry_at)
-    named_papers = list_named_papers(sources, (log_entry.sealed.entry for log_entry in log_entries))
+    named_papers = list_named_papers(sources, (log_entry.sealed_entry.entry for log_entry in log_entries))
 
     def list_attached_files() -> Iterator[tuple[str, BinaryIO]]:
         for file_name, _, paper in named_papers:
@@ -141,7 +141,7 @@ def _pack_case_zip(
         for ballot_id in ballot_ids:
             count_json = published_count_file.serialize_published_count(database.ballot_box.published(ballot_id))
             yield f"{ballot_id}.count.json", BytesIO(count_json.encode())
-        was_judged_by_rules = any("rules_sha256" in log_entry.sealed.entry.facts for log_entry in log_entries)
+        was_judged_by_rules = any("rules_sha256" in log_entry.sealed_entry.entry.facts for log_entry in log_entries)
         if was_judged_by_rules and isinstance(case, Nomination):
             edition, _ = sources.rulebooks.read(case.province_id, case.pack_id)
             if edition.text:

@@ -184,7 +184,7 @@ def test_a_file_that_was_cut_with_its_statement_is_not_called_complete(case_file
 def test_a_file_from_whose_entry_the_personal_data_was_removed_fails(case_file, check):
     with ZipFile(case_file) as archive:
         proof = Proof.parse_unverified(archive.read(LAST_ENTRY).decode())
-    status, output = check(replace_files(case_file, {LAST_ENTRY: str(replace(proof, told="")).encode()}))
+    status, output = check(replace_files(case_file, {LAST_ENTRY: str(replace(proof, personal_data_json="")).encode()}))
     assert status == 1
     assert "removed after the export" in output
 

@@ -26,10 +26,10 @@ def test_positions_have_no_gap_under_concurrent_writes_and_reads(database):
     assert errors == []
     assert database.audit_order.assign_and_get_last_position() == 2 * len(UNITS)
     placed = database.audit_order.list_entries_after(0, 100)
-    assert [placed_entry.place for placed_entry in placed] == list(range(1, 2 * len(UNITS) + 1))
+    assert [placed_entry.position for placed_entry in placed] == list(range(1, 2 * len(UNITS) + 1))
     sequences = defaultdict(list)
     for placed_entry in placed:
-        sequences[placed_entry.sealed.entry.chain].append(placed_entry.sealed.sequence)
+        sequences[placed_entry.sealed_entry.entry.chain].append(placed_entry.sealed_entry.sequence)
     assert list(sequences.values()) == [[1, 2]] * len(UNITS)
 
 
@@ -40,7 +40,7 @@ def test_reading_after_a_position_returns_only_the_newer_entries(database):
     _propose_and_return(database, UNITS[1])
     assert database.audit_order.assign_and_get_last_position() == seen + 2
     (first,) = database.audit_order.list_entries_after(seen, 1)
-    assert (first.place, first.sealed.entry.tag) == (seen + 1, "unit:nomination:proposed")
+    assert (first.position, first.sealed_entry.entry.tag) == (seen + 1, "unit:nomination:proposed")
 
 
 @pytest.mark.parametrize("change", ["UPDATE audit_places SET place = 9", "DELETE FROM audit_places"])

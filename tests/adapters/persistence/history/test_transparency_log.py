@@ -49,7 +49,7 @@ def test_an_entry_is_proved_by_the_logs_public_key_alone(logged):
     assert logged.transparency_log.proof(DECISION, PAPER.sha256) == proof  # whenever one asks
     read = Proof.parse_unverified(str(proof))
     inclusion = read.verify_inclusion([KEY.public_key])
-    assert logged.audit_order.list_entries_after(inclusion.place - 1, 1)[0].sealed.entry.chain == DECISION
+    assert logged.audit_order.list_entries_after(inclusion.place - 1, 1)[0].sealed_entry.entry.chain == DECISION
     assert (inclusion.log, inclusion.at, inclusion.seen) == (KEY.name, NOW, {})
     assert read.refers_to_file({PAPER.sha256})
     assert not read.refers_to_file({"ef" * 32})
