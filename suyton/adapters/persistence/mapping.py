@@ -50,7 +50,8 @@ def bundle_columns(dataclass_type: type[Any], row_type: type[Base]) -> Bundle[An
 
 def list_columns(dataclass_type: type[Any], row_type: type[Base]) -> list[Any]:
     """List the columns for a dataclass's positional fields, for a query that bypasses the ORM session."""
-    attributes = _map_fields_to_attributes(cast(type, dataclass_type), row_type)
+    # `row_type` may be an alias.
+    attributes = _map_fields_to_attributes(cast(type, dataclass_type), inspect(row_type).mapper.class_)
     names = (attributes.get(field.name, field.name) for field in fields(dataclass_type) if not field.kw_only)
     return [getattr(row_type, name) for name in names]
 

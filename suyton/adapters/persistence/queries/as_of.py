@@ -101,7 +101,7 @@ def alias_nominations_as_of(day: date | None, *, open_only: bool = False) -> typ
         )
 
     columns = (
-        past_columns_by_name.get(column.key, column).label(column.key) for column in NominationRow.__table__.columns
+        past_columns_by_name.get(column.key, column).label(column.name) for column in NominationRow.__table__.columns
     )
     # An outer join, so that a query that only counts can skip the nominations table.
     past_rows_query = (
