@@ -17,10 +17,8 @@ from suyton.adapters.spreadsheets.spreadsheet_format import Column
 
 NAMES = 2
 """The number of the hidden row with the column ids."""
-HEAD = 3
-"""The number of the heading row."""
-FIRST = 4
-"""The number of the first data row."""
+HEADING_ROW = 3
+FIRST_DATA_ROW = 4
 CHOICES_REACH = 1000
 """How many rows have drop-downs."""
 
@@ -40,14 +38,14 @@ def build_import_template_xlsx(
 
     write_row_values(page, NAMES, [column.id for column in columns])
     page.row_dimensions[NAMES].hidden = True
-    write_row_values(page, HEAD, [column.heading for column in columns])
-    for row_number, row in enumerate(rows, start=FIRST):
+    write_row_values(page, HEADING_ROW, [column.heading for column in columns])
+    for row_number, row in enumerate(rows, start=FIRST_DATA_ROW):
         write_row_values(page, row_number, [row.get(column.id) for column in columns])
 
     choices_page: Worksheet = workbook.create_sheet(sheet_titles[1])
     for column_number, column in enumerate(columns, start=1):
         letter = get_column_letter(column_number)
-        page.cell(HEAD, column_number).font = Font(bold=True)
+        page.cell(HEADING_ROW, column_number).font = Font(bold=True)
         page.column_dimensions[letter].width = column.width
         page.column_dimensions[letter].number_format = "@"  # text format, or 0912 becomes 912
         choices_page.column_dimensions[letter].width = column.width
@@ -57,7 +55,7 @@ def build_import_template_xlsx(
             choices_page.cell(row_number, column_number).value = choice
         if column.choices:
             _add_drop_down(page, sheet_titles[1], letter, column)
-    page.freeze_panes = f"B{FIRST}"
+    page.freeze_panes = f"B{FIRST_DATA_ROW}"
 
     output = BytesIO()
     workbook.save(output)
@@ -71,5 +69,5 @@ def _add_drop_down(page: Worksheet, choices_sheet_title: str, column_letter: str
     validation = DataValidation(
         type="list", formula1=choices_range, allow_blank=True, showErrorMessage=not column.keeps_other_texts
     )
-    validation.add(f"{column_letter}{FIRST}:{column_letter}{CHOICES_REACH}")
+    validation.add(f"{column_letter}{FIRST_DATA_ROW}:{column_letter}{CHOICES_REACH}")
     page.add_data_validation(validation)

@@ -1,4 +1,4 @@
-"""The preview of a spreadsheet, as the page shows it and the API returns it. `preview_building` fills it."""
+"""The preview of a spreadsheet, as the page shows it and the API returns it. `building` fills it."""
 
 from dataclasses import dataclass, field
 from enum import StrEnum

@@ -15,10 +15,8 @@ class SheetToFill:
     lines: tuple[SheetLine, ...] = ()
 
 
-HEAD = 3
-"""The heading row of both worksheets."""
-FIRST = 4
-"""The first data row of both worksheets."""
+HEADING_ROW = 3
+FIRST_DATA_ROW = 4
 CODE, NAME, KIND, MAXIMUM, POINTS, REASON = range(1, 7)
 SHA256, SIZE, MEDIA_TYPE, FILE_NAME, PAPER_KIND = range(2, 7)
 """Columns of the evidence page, after the criterion's code."""

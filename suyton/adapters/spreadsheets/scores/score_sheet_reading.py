@@ -16,7 +16,7 @@ from suyton.adapters.spreadsheets.sandboxed_reading import format_cell_reference
 from suyton.adapters.spreadsheets.scores.score_sheet_layout import (
     CODE,
     FILE_NAME,
-    FIRST,
+    FIRST_DATA_ROW,
     MEDIA_TYPE,
     PAPER_KIND,
     POINTS,
@@ -135,7 +135,7 @@ def _shift_cells_to_template_layout(page: WorksheetPage) -> SheetPage:
     """Shift the cells so that the score sheet's identifier is in B1, as in the template."""
     for top, row in page.rows.items():
         for left, cell in row.items():
-            if top < FIRST + 10 and left > 1 and _TAG.fullmatch(cell.text.strip()):
+            if top < FIRST_DATA_ROW + 10 and left > 1 and _TAG.fullmatch(cell.text.strip()):
                 rows = {
                     row_number - top + 1: {column - left + 2: moved_cell for column, moved_cell in cells.items()}
                     for row_number, cells in page.rows.items()
@@ -199,7 +199,7 @@ def _attach_evidence_to_scores(page: SheetPage, reading: SheetReading) -> None:
 def _list_data_rows(page: SheetPage, reading: SheetReading) -> Iterator[tuple[int, Row]]:
     """Yield the data rows within the known columns, recording unreadable cells as errors."""
     for row_number, row in page.rows.items():
-        if row_number < FIRST:
+        if row_number < FIRST_DATA_ROW:
             continue
         cells = {column: cell for column, cell in row.items() if 0 < column <= LAST_COLUMN}
         for cell in cells.values():

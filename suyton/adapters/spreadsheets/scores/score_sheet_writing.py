@@ -16,8 +16,8 @@ from openpyxl.worksheet.worksheet import Worksheet
 from suyton.adapters.spreadsheets.cells import Value
 from suyton.adapters.spreadsheets.scores.score_sheet_layout import (
     EVIDENCE_LABELS,
-    FIRST,
-    HEAD,
+    FIRST_DATA_ROW,
+    HEADING_ROW,
     NAME,
     REASON,
     SHEET_LABELS,
@@ -44,7 +44,7 @@ def build_score_sheet_xlsx(sheet: SheetToFill, labels: Mapping[str, str]) -> byt
     criteria_page = _add_worksheet_with_headings(
         workbook, labels["sheet"], labels, SHEET_LABELS, format_score_sheet_identifier(sheet)
     )
-    for row_number, criterion in enumerate(sheet.table.criteria, start=FIRST):
+    for row_number, criterion in enumerate(sheet.table.criteria, start=FIRST_DATA_ROW):
         write_row_values(
             criteria_page, row_number, _list_criterion_values(criterion, scores_by_code.get(criterion.code), labels)
         )
@@ -55,7 +55,7 @@ def build_score_sheet_xlsx(sheet: SheetToFill, labels: Mapping[str, str]) -> byt
     codes_and_papers = []
     for criterion_score in sheet.lines:
         codes_and_papers += [(criterion_score.code, paper) for paper in criterion_score.evidence]
-    for row_number, (code, paper) in enumerate(codes_and_papers, start=FIRST):
+    for row_number, (code, paper) in enumerate(codes_and_papers, start=FIRST_DATA_ROW):
         write_row_values(
             evidence_page, row_number, (code, paper.sha256, paper.size, paper.media_type, paper.name, paper.kind)
         )
@@ -70,11 +70,11 @@ def _add_worksheet_with_headings(
 ) -> Worksheet:
     page: Worksheet = workbook.create_sheet(title)
     write_row_values(page, 1, (labels["tag"], sheet_identifier))
-    write_row_values(page, HEAD, [labels[name] for name in headings])
+    write_row_values(page, HEADING_ROW, [labels[name] for name in headings])
     for column in range(1, len(headings) + 1):
-        page.cell(HEAD, column).font = Font(bold=True)
+        page.cell(HEADING_ROW, column).font = Font(bold=True)
         page.column_dimensions[get_column_letter(column)].width = _WIDTHS.get(column, 18)
-    page.freeze_panes = f"A{FIRST}"
+    page.freeze_panes = f"A{FIRST_DATA_ROW}"
     return page
 
 
