@@ -124,7 +124,7 @@ class View:
         stored = {
             "movement": database.movements.list_movements,
             "history_import": lambda: [
-                history_import.case for history_import in database.history_imports.list_imports(PROVINCE)
+                history_import.history_import for history_import in database.history_imports.list_imports(PROVINCE)
             ],
             "exemplar": database.exemplars.list_exemplars,
             "account": lambda: [

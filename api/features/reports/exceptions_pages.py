@@ -36,7 +36,7 @@ class ExceptionRow:
     """An exception in words, as both the page and the export show it."""
 
     exception: AuditException
-    title: str
+    case_title: str
     event_label: str
     author: str
     details: tuple[str, ...]
@@ -107,7 +107,7 @@ def _build_export_rows(
             yield (
                 format_export_time(ctx, exception.at, file_kind),
                 ctx.get_label("exception", exception.kind),
-                row.title,
+                row.case_title,
                 row.event_label,
                 row.author,
                 "; ".join((*warnings, *row.details)),
@@ -132,7 +132,7 @@ def _build_rows(ctx: PageContext, exceptions: Sequence[AuditException]) -> list[
 
         row = ExceptionRow(
             exception=exception,
-            title=title,
+            case_title=title,
             event_label=event_label,
             author=author,
             details=tuple(_describe_details(ctx, exception)),

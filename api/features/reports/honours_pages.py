@@ -37,12 +37,10 @@ def list_honours_by_year(
     return ctx.render_page(
         "features/reports/honours.html",
         unhonoured=[
-            subject_honours for subject_honours in page.items if subject_honours.subject.subject_id in unhonoured_ids
+            subject_honours for subject_honours in page.items if subject_honours.record.subject_id in unhonoured_ids
         ],
         honoured=[
-            subject_honours
-            for subject_honours in page.items
-            if subject_honours.subject.subject_id not in unhonoured_ids
+            subject_honours for subject_honours in page.items if subject_honours.record.subject_id not in unhonoured_ids
         ],
         unhonoured_count=len(unhonoured_ids),
         honoured_count=len(honour_index.last_years_by_record_id) - len(unhonoured_ids),
@@ -58,7 +56,7 @@ def list_honours_by_year(
 @router.get(".{kind}")
 def export_honours(kind: FileKind, ctx: SignedIn, award_id: str = "", unit_id: str = "") -> Response:
     honours = _build_honour_index(ctx, award_id, unit_id).read_page().items
-    years = sorted({year for subject_honours in honours for year in subject_honours.awards})
+    years = sorted({year for subject_honours in honours for year in subject_honours.award_ids_by_year})
     rows = (_build_awards_by_year_row(ctx, subject_honours, years) for subject_honours in honours)
     return export_rows_as_file(ctx, kind, "khen-thuong-theo-nam", ("honoured", "unit", *map(str, years)), rows)
 
@@ -66,18 +64,18 @@ def export_honours(kind: FileKind, ctx: SignedIn, award_id: str = "", unit_id: s
 def _build_awards_by_year_row(
     ctx: PageContext, subject_honours: YearsHonoured, years: Iterable[int]
 ) -> tuple[Value, ...]:
-    subject = subject_honours.subject
+    subject = subject_honours.record
     subject_name = ctx.name_lookup.unit_names_by_id.get(subject.subject_id, subject.name_with_workplace)
     unit_name = ctx.name_lookup.get_unit_name(subject.unit_id)
 
     def format_award(year: int, award_id: str) -> str:
         name = ctx.get_label("award", award_id)
-        file_hash = subject_honours.imported_from.get(year, {}).get(award_id)
+        file_hash = subject_honours.import_hashes_by_year.get(year, {}).get(award_id)
         return f"{name} ({ctx.say('page.history_import.mark', hash=file_hash[:8])})" if file_hash else name
 
     year_cells = []
     for year in years:
-        award_ids = subject_honours.awards.get(year, ())
+        award_ids = subject_honours.award_ids_by_year.get(year, ())
         year_cells.append("; ".join(format_award(year, award_id) for award_id in award_ids))
     return (subject_name, unit_name, *year_cells)
 

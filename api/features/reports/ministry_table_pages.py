@@ -52,24 +52,24 @@ class FilledTable:
     """A yearly statistical table for the ministry, filled with one year's counts of honours or movements."""
 
     province: Province
-    table: YearlyTable
+    layout: YearlyTable
     year: int
     counts_by_category: CategoryCounts
 
     @property
     def file_name(self) -> str:
-        return f"bieu-{self.table.code}-{self.year}"
+        return f"bieu-{self.layout.code}-{self.year}"
 
     @property
     def is_empty(self) -> bool:
-        return not any(any(self.count_row_per_column(row)) for row in self.table.rows)
+        return not any(any(self.count_row_per_column(row)) for row in self.layout.rows)
 
     def count_row_per_column(self, row: TableLine) -> tuple[int, ...]:
-        return self.table.count_row_by_column(self.counts_by_category, row)
+        return self.layout.count_row_by_column(self.counts_by_category, row)
 
     def build_cell_index_url(self, row: TableLine, column: TableLine) -> str:
-        cell = YearlyTableCell(self.year, self.table, row, column)
-        index_name = "movements" if self.table.is_about_movements else "nominations"
+        cell = YearlyTableCell(self.year, self.layout, row, column)
+        index_name = "movements" if self.layout.is_about_movements else "nominations"
         return f"/{index_name}?counted={cell.cell_code}"
 
 
@@ -94,12 +94,12 @@ def _compute_yearly_table(ctx: PageContext, code: str) -> FilledTable:
 @router.get("/{code}.xlsx")
 def download_yearly_table_xlsx(code: str, ctx: SignedIn) -> Response:
     filled_table = _compute_yearly_table(ctx, code)
-    headings = ["", ctx.say("page.yearly.number"), *map(ctx.get_localized_name, filled_table.table.columns)]
+    headings = ["", ctx.say("page.yearly.number"), *map(ctx.get_localized_name, filled_table.layout.columns)]
     rows = (
         (ctx.get_localized_name(row), row.number, *(count or None for count in filled_table.count_row_per_column(row)))
-        for row in filled_table.table.list_shown_rows(filled_table.counts_by_category)
+        for row in filled_table.layout.list_shown_rows(filled_table.counts_by_category)
     )
-    workbook = list_export.build_xlsx_bytes(filled_table.table.code, headings, rows)
+    workbook = list_export.build_xlsx_bytes(filled_table.layout.code, headings, rows)
     return build_file_response(workbook, XLSX_MEDIA_TYPE, f"{filled_table.file_name}.xlsx")
 
 
@@ -109,7 +109,7 @@ def download_yearly_table_pdf(code: str, ctx: SignedIn) -> Response:
     sources = ctx.container.paper_sources
     issuing_office = sources.issuing_offices(filled_table.province.id)
     content = build_yearly_table_paper(
-        filled_table.table, filled_table.counts_by_category, filled_table.year, issuing_office, ctx.today
+        filled_table.layout, filled_table.counts_by_category, filled_table.year, issuing_office, ctx.today
     )
     counted_at = start_of_day(ctx.today)
     return build_paper_or_page_response(

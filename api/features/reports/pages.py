@@ -44,8 +44,8 @@ class BarSegment:
     """A segment of a bar, measured in percent of the longest bar."""
 
     colour: str
-    start: float
-    length: float
+    start_percent: float
+    length_percent: float
     label: str
 
 
@@ -289,7 +289,7 @@ def _build_station_bar(ctx: PageContext, station: str, groups: list[OpenCases], 
 
 @dataclass(frozen=True)
 class ProcessingTimeChart:
-    days: Decimal
+    average_days: Decimal
     slowest_station: str
     case_count: int
     bars: tuple[Bar, ...]

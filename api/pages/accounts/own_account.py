@@ -110,7 +110,7 @@ def _collect_own_personal_data(ctx: PageContext) -> dict[str, object]:
         ],
         "letters_to": database.emails.find_preferences(account_id),
         "letters": database.emails.list_sent_emails(account_id),
-        "kept_pages": ctx.sidebar_data.links,
+        "kept_pages": ctx.sidebar_data.bookmarks,
         "drafts": ctx.saved_form_drafts,
     }
 

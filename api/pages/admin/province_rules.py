@@ -240,7 +240,7 @@ async def submit_rule_change(name: str, ctx: SignedIn) -> Response:
         return await ctx.container.acts.perform_act(province_id, form.idempotency_key, request)
 
     def render_review_or_form() -> Response:
-        if ctx.redisplayed_form and (review := ctx.redisplayed_form.review) and review.rows:
+        if ctx.redisplayed_form and (review := ctx.redisplayed_form.review) and review.labelled_values:
             is_wage = any(difference.path.startswith(BASE_WAGE_RULE) for difference in review.details)
             wage_notice = ctx.say("page.own_rules.wage_follows") if is_wage else ""
             new_name = ctx.get_form_or_query_value("name_vi")
@@ -253,7 +253,7 @@ async def submit_rule_change(name: str, ctx: SignedIn) -> Response:
                 map(get_current_rule_pack_edition(ctx).find_leading_condition, dict.fromkeys(limited_award_ids))
             )
             return ctx.render_page(
-                review.page,
+                review.template,
                 differences=review.details,
                 consequence_text=wage_notice,
                 new_award_name=new_name,

@@ -29,9 +29,9 @@ ISSUED_TAG = "clerk:decision:issued"
 
 @dataclass(frozen=True)
 class SetupChecklistItem:
-    name: str
+    code: str
     is_done: bool
-    text: str
+    status_text: str
     url: str
     """The page on which to do it; empty if the user may not."""
     holders_by_role: tuple[tuple[Role, str], ...] = ()
@@ -54,7 +54,7 @@ def _list_setup_items(ctx: PageContext, province: Province, people: Iterable[Per
     queries = ctx.container.case_queries
     year = choose_year_to_plan(ctx)
     yield SetupChecklistItem(
-        "province", is_done=True, text=province.standing_body_name, url=f"/provinces/{province.id}"
+        "province", is_done=True, status_text=province.standing_body_name, url=f"/provinces/{province.id}"
     )
 
     unit_ids = {unit_id for unit_id in queries.list_unit_ids([province.id]) if ctx.name_lookup.is_unit_active(unit_id)}
@@ -152,7 +152,7 @@ def _build_trusted_ca_setup_item(ctx: PageContext, province: Province) -> SetupC
 
 def _build_earlier_awards_setup_item(ctx: PageContext, province: Province) -> SetupChecklistItem:
     imports = ctx.container.database.history_imports.list_imports(province.id)
-    imported_count = sum(history_import.case.is_imported for history_import in imports)
+    imported_count = sum(history_import.history_import.is_imported for history_import in imports)
     text = (
         ctx.say("page.set_up.imported", count=imported_count) if imported_count else ctx.say("page.set_up.not_imported")
     )
@@ -191,18 +191,18 @@ def _list_paper_setup_items(ctx: PageContext, province: Province) -> Iterator[Se
 
     template_count = len(document_settings.templates) if document_settings else 0
     text = say("page.set_up.templates", count=template_count) if template_count else say("page.set_up.no_templates")
-    yield SetupChecklistItem("templates", is_done=True, text=text, url=f"{province_url}/templates")
+    yield SetupChecklistItem("templates", is_done=True, status_text=text, url=f"{province_url}/templates")
 
     numbers_url = f"{province_url}/numbers"
     if message_key := find_unconfirmed_number_message(ctx.container.database, province.id):
-        yield SetupChecklistItem("numbers", is_done=False, text=say(message_key), url=numbers_url)
+        yield SetupChecklistItem("numbers", is_done=False, status_text=say(message_key), url=numbers_url)
     elif document_settings and document_settings.is_register_shared:
-        yield SetupChecklistItem("numbers", is_done=True, text=say("page.numbers.shared"), url=numbers_url)
+        yield SetupChecklistItem("numbers", is_done=True, status_text=say("page.numbers.shared"), url=numbers_url)
     else:
         symbol = ctx.container.paper_sources.issuing_offices(province.id).number_series_symbols[0]
         next_number = province_settings.peek_next_numbers(province.id, ctx.paper_numbering_year, [symbol])[symbol]
         text = say("page.set_up.numbers", next=format_decision_number(next_number, symbol))
-        yield SetupChecklistItem("numbers", is_done=True, text=text, url=numbers_url)
+        yield SetupChecklistItem("numbers", is_done=True, status_text=text, url=numbers_url)
 
 
 def _build_rounds_setup_item(ctx: PageContext, bloc_ids: set[str], people: Iterable[Person]) -> SetupChecklistItem:
@@ -238,7 +238,7 @@ def _build_rounds_setup_item(ctx: PageContext, bloc_ids: set[str], people: Itera
     text = ctx.say("page.set_up.begins", name=name, bloc=ctx.name_lookup.get_bloc_name(bloc_id), year=year)
     if len(unopened_rounds) > 1:
         text += " " + ctx.say("page.set_up.others_begin", count=len(unopened_rounds) - 1)
-    return SetupChecklistItem("rounds", is_done=False, text=text, url=url)
+    return SetupChecklistItem("rounds", is_done=False, status_text=text, url=url)
 
 
 def _find_unit_officer(ctx: PageContext, unit_id: str, people: Iterable[Person]) -> Person | None:
@@ -278,9 +278,9 @@ def _build_staffing_setup_item(
         (role, _format_short_name_list(ctx, holder_names)) for role, holder_names in names_by_role.items()
     )
     return SetupChecklistItem(
-        name="people",
+        code="people",
         is_done=all(names_by_role.values()) and not unstaffed_names,
-        text=text,
+        status_text=text,
         url="/people",
         holders_by_role=role_rows,
     )

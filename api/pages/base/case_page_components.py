@@ -45,7 +45,7 @@ class Tab:
     url: str
     name: str
     count: str = ""
-    is_open: bool = False
+    is_current: bool = False
     """Whether the tab is active although the page has another URL."""
 
 
@@ -54,7 +54,7 @@ class QueuePosition:
     """A case's position among the user's tasks for the same act, with links to its neighbours."""
 
     number: int
-    length: int
+    task_count: int
     previous_url: str
     """The URL of the previous task; empty if there is none."""
     next_url: str
@@ -70,8 +70,8 @@ def find_queue_position(tasks: Iterable[Task], chain: str, act: str = "") -> Que
     queue = [task for task in all_tasks if task.act == case_tasks[0].act]
     index = queue.index(case_tasks[0])
     if len(queue) == 1:
-        return QueuePosition(number=1, length=1, previous_url="", next_url="")
+        return QueuePosition(number=1, task_count=1, previous_url="", next_url="")
 
     previous_url = build_task_url(queue[index - 1])
     next_url = build_task_url(queue[(index + 1) % len(queue)])
-    return QueuePosition(number=index + 1, length=len(queue), previous_url=previous_url, next_url=next_url)
+    return QueuePosition(number=index + 1, task_count=len(queue), previous_url=previous_url, next_url=next_url)

@@ -17,10 +17,10 @@ _ADMINISTRATOR = frozenset({Role.ADMINISTRATOR})
 
 @dataclass(frozen=True)
 class MenuItem:
-    """A menu entry or a tab of one; `label` is a wording key and `icon` the name of an icon."""
+    """A menu entry or a tab of one; `label_key` is a wording key and `icon` the name of an icon."""
 
     url: str
-    label: str
+    label_key: str
     icon: str = ""
     roles: frozenset[Role] = _EVERYBODY
     """The roles that are offered it."""
@@ -39,14 +39,14 @@ class MenuItem:
 
 TASKS = MenuItem("/tasks", "page.tasks.title", "inbox", leads_to=("/signing",))
 NOMINATIONS = MenuItem(
-    url="/nominations", label="page.nominations.title", icon="file", roles=_CASE_ROLES, case_types=("nomination",)
+    url="/nominations", label_key="page.nominations.title", icon="file", roles=_CASE_ROLES, case_types=("nomination",)
 )
 BLOCS = MenuItem(
-    url="/blocs", label="page.blocs.title", icon="bloc", roles=_CASE_ROLES, case_types=("round", "movement")
+    url="/blocs", label_key="page.blocs.title", icon="bloc", roles=_CASE_ROLES, case_types=("round", "movement")
 )
 SITTINGS = MenuItem(
     url="/sittings",
-    label="page.sittings.title",
+    label_key="page.sittings.title",
     icon="meet",
     roles=frozenset(CENTRAL_ROLES) - {Role.RECORDS_CLERK},
     case_types=("sitting",),
@@ -56,7 +56,7 @@ PEOPLE = MenuItem("/people", "page.people.title", "bloc", OPERATOR_ROLES)
 CERTIFICATES = MenuItem("/certificates", "page.certificates.title", "pen", _ADMINISTRATOR)
 SUBSCRIPTIONS = MenuItem(
     url="/subscriptions",
-    label="page.subscriptions.title",
+    label_key="page.subscriptions.title",
     icon="bell",
     roles=_ADMINISTRATOR,
     case_types=("subscription",),
@@ -107,17 +107,17 @@ _WORK_ENTRIES_BY_ROLE: Mapping[Role, tuple[MenuItem, ...]] = {
 
 @dataclass(frozen=True)
 class Menu:
-    work: tuple[MenuItem, ...]
+    work_items: tuple[MenuItem, ...]
     """The entries for the user's daily work."""
-    look_up: tuple[MenuItem, ...]
+    reference_items: tuple[MenuItem, ...]
     """The reference pages, which are folded away."""
 
     def has_reference_page(self, path: str) -> bool:
-        return any(item.includes(path) for item in self.look_up)
+        return any(item.includes(path) for item in self.reference_items)
 
     def list_tabs(self, path: str) -> tuple[MenuItem, ...]:
         """List the tabs of the menu entry that has a tab at this path; empty if no entry does."""
-        for item in (*self.work, *self.look_up):
+        for item in (*self.work_items, *self.reference_items):
             if any(tab.url == path for tab in item.tabs):
                 return item.tabs
         return ()
@@ -149,6 +149,6 @@ def build_menu(actor: Actor, task_counts: Counter[str], now: datetime) -> Menu:
 class CountedBookmark:
     """A bookmark, with its current number of cases if that is cheap to count."""
 
-    link: Bookmark
-    count: int | None
+    bookmark: Bookmark
+    case_count: int | None
     is_late: bool

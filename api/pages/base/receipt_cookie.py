@@ -36,7 +36,7 @@ class ReceiptView:
 
     tag: str
     sequence: int
-    seal: str
+    hash_prefix: str
     """The first 12 digits of the audit entry's hash."""
     chain: str
 

@@ -112,7 +112,7 @@ class UserContext(RequestContext):
 
     @property
     def counted_bookmarks(self) -> tuple[CountedBookmark, ...]:
-        return tuple(map(self._add_case_count_to_bookmark, self.sidebar_data.links))
+        return tuple(map(self._add_case_count_to_bookmark, self.sidebar_data.bookmarks))
 
     def _add_case_count_to_bookmark(self, bookmark: Bookmark) -> CountedBookmark:
         """Add the number of matching cases, but only to a filter on open cases, which are few."""
@@ -123,7 +123,9 @@ class UserContext(RequestContext):
         stage_counts = self.container.case_queries.count_cases_by_stage(
             self.parse_nomination_filter(params), self.now
         ).values()
-        return CountedBookmark(bookmark, sum(counts.cases for counts in stage_counts), is_late=params["only"] == "late")
+        return CountedBookmark(
+            bookmark, sum(counts.case_count for counts in stage_counts), is_late=params["only"] == "late"
+        )
 
     @cached_property
     def demo_tour(self) -> TourProgress | None:

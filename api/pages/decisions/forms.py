@@ -36,22 +36,24 @@ def build_decision_act_forms(ctx: PageContext, decision: Decision, acts: set[str
     """Build the generic act forms, skipping acts with a custom form, such as signing."""
     recipient_options = [*build_recipient_labels(ctx, decision).items()]
     signers = list_decision_signers(ctx, decision)
-    other_signers = [(signer_id, label) for signer_id, label in signers.ready if signer_id != decision.signer_id]
+    other_signers = [(signer_id, label) for signer_id, label in signers.options if signer_id != decision.signer_id]
     is_register_shared = has_shared_numbering(ctx, decision.province_id)
     options_by_request: FormOptionsByRequest = {
         of_decision.StrikeRecipient: FormOptions({"nomination_id": recipient_options}, is_irreversible=True),
-        of_decision.Reassign: FormOptions({"signer_id": other_signers}, barred={"signer_id": signers.barred}),
+        of_decision.Reassign: FormOptions(
+            {"signer_id": other_signers}, disabled_labels={"signer_id": signers.disabled_labels}
+        ),
         of_decision.SendBack: FormOptions(is_irreversible=True),
         of_decision.Renumber: FormOptions(is_irreversible=True),
         of_decision.ReleaseNumber: FormOptions(is_irreversible=True),
         **build_paper_entry_options_by_request(ctx, decision),
         of_decision.HandInSigned: FormOptions(
-            intro=[ctx.say("page.decision_paper.signed_hint")],
+            intro_sentences=[ctx.say("page.decision_paper.signed_hint")],
             file_fields=[FileField("signed_paper", is_required=True)],
         ),
-        of_decision.Prepare: FormOptions(intro=[ctx.say("page.decision_paper.prepare_lead")]),
+        of_decision.Prepare: FormOptions(intro_sentences=[ctx.say("page.decision_paper.prepare_lead")]),
         of_decision.Number: FormOptions(
-            intro=[] if is_register_shared else [_format_next_number_hint(ctx, decision)],
+            intro_sentences=[] if is_register_shared else [_format_next_number_hint(ctx, decision)],
             required={"number": is_register_shared},
             is_irreversible=True,
             hidden=() if decision.kind is DecisionKind.GRANT else ("golden_number",),

@@ -20,7 +20,7 @@ class SigningOptions:
     has_certificate: bool
     print_url: str
     """The URL of the draft to print for signing; empty if it cannot be signed on paper."""
-    is_overtaken: bool = False
+    amends_unchangeable_award: bool = False
     """Whether it is a draft that changes an award that can no longer be changed."""
 
     @property
@@ -48,7 +48,9 @@ def build_signing_options(ctx: PageContext, decision: Decision) -> SigningOption
         and ctx.container.database.unsigned_drafts.is_change_obsolete(decision)
     ):
         methods = replace(methods, digital=False, on_paper=False)
-        return SigningOptions(methods, has_key=False, has_certificate=False, print_url="", is_overtaken=True)
+        return SigningOptions(
+            methods, has_key=False, has_certificate=False, print_url="", amends_unchangeable_award=True
+        )
 
     if decision.pending_review:
         methods = replace(methods, digital=False, on_paper=False)

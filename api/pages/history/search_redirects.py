@@ -259,7 +259,7 @@ def _replace_number_with_decision(ctx: PageContext, values_by_field: Mapping[str
     match ctx.container.case_queries.find_decisions_by_number(terms["number"], ctx.visibility, year):
         case [decision]:
             _pop_params(terms, "number", "year", "period")
-            terms["chain"] = decision.subject
+            terms["chain"] = decision.chain
     return terms
 
 

@@ -30,7 +30,7 @@ def show_search_results(ctx: SignedIn, q: str = "") -> Response:
         else ()
     )
     if len(numbered_decisions) == 1:
-        return RedirectResponse(build_case_url(numbered_decisions[0].subject), 303)
+        return RedirectResponse(build_case_url(numbered_decisions[0].chain), 303)
 
     hits = queries.search_everything(search_text, ctx.visibility, MAX_RESULTS) if search_text else ()
     if search_text and not hits:
@@ -38,7 +38,7 @@ def show_search_results(ctx: SignedIn, q: str = "") -> Response:
         if isinstance(search, DeclinedSearch) or search.is_understood:
             return RedirectResponse(f"/history?{urlencode({'q': search_text})}", 303)
 
-    hits_by_case_type = group_by(hits, lambda hit: hit.noun)
+    hits_by_case_type = group_by(hits, lambda hit: hit.case_type)
     return ctx.render_page(
         "search.html", search_text=search_text, hits_by_case_type=hits_by_case_type, max_hits=MAX_RESULTS, all_hits=hits
     )

@@ -53,7 +53,7 @@ def _render_front_page(ctx: PageContext, error_text: str = "") -> Response:
         has_story=_get_demonstration(ctx).province_id == "bac-kan",
         step_names=STEPS,
         open_tour=next((tour for tour in tours if not tour.is_over), None),
-        last_tour=next((tour for tour in reversed(tours) if tour.case and tour.is_over), None),
+        last_tour=next((tour for tour in reversed(tours) if tour.nomination and tour.is_over), None),
         error_text=error_text,
     )
 
@@ -119,7 +119,7 @@ async def begin_sample_proposal(ctx: SignedIn) -> Response:
     """Save a complete draft proposal with sample papers, so that a demo visitor needs no files, and open it."""
     simulated_users = _get_demonstration(ctx).colleagues
     tour_progress = await run_in_threadpool(lambda: ctx.demo_tour)
-    if not (simulated_users and tour_progress and tour_progress.round) or tour_progress.case:
+    if not (simulated_users and tour_progress and tour_progress.round) or tour_progress.nomination:
         return RedirectResponse("/demo", 303)
     unit_id = tour_progress.tour.unit_id
     if not ctx.actor.holds(Role.UNIT_OFFICER, unit_id, ctx.now):
@@ -162,7 +162,12 @@ def show_tour_certificate(ctx: SignedIn) -> Response:
     _get_demonstration(ctx)
     tours = list(list_tours(ctx.container, ctx.now))
     case = next(
-        (tour.case for tour in reversed(tours) if tour.case and tour.case.stage is NominationStage.AWARDED), None
+        (
+            tour.nomination
+            for tour in reversed(tours)
+            if tour.nomination and tour.nomination.stage is NominationStage.AWARDED
+        ),
+        None,
     )
     if not (case and may_print_certificates(ctx.get_visible_decision(case.decision_id), ctx.actor, ctx.now)):
         return RedirectResponse("/demo", 303)

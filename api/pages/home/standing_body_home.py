@@ -40,7 +40,7 @@ MAX_SITTINGS_LOADED = 10
 
 @dataclass(frozen=True)
 class TodoGroup:
-    name: str
+    urgency: str
     """A code of the vocabulary `due_group`; "" for a queue that is not grouped."""
 
     todos: tuple[Todo, ...]
@@ -72,7 +72,7 @@ def render_standing_body_home(ctx: PageContext) -> Response:
         todo_groups=list(_group_tasks_by_urgency(ctx, todos)),
         next_page_url=ctx.build_url_with_params(**{"from": offset + PAGE_SIZE}) if remaining_count > 0 else "",
         remaining_count=remaining_count,
-        most_urgent_todo=next((todo for todo in queue_head or todos if not todo.agencies), None),
+        most_urgent_todo=next((todo for todo in queue_head or todos if not todo.awaited_agency_ids), None),
         may_convene=may_convene,
         sittings_taking_items=list_sittings_taking_items(ctx) if may_convene else (),
         order=parse_sort_order(params, CaseOrder.DUE),
@@ -94,7 +94,7 @@ def _has_earlier_awards(ctx: PageContext) -> bool:
     if years and years[0] < ctx.year:
         return True
     imports = ctx.container.database.history_imports.list_imports(ctx.province_id)
-    return any(progress.case.is_imported for progress in imports)
+    return any(progress.history_import.is_imported for progress in imports)
 
 
 def _find_last_concluded_sitting(ctx: PageContext) -> Sitting | None:
@@ -127,7 +127,7 @@ def _count_cases_by_letter_agency(ctx: PageContext, todos: Sequence[Todo]) -> Ma
     case_ids_by_agency: dict[str, list[str]] = {}
     for todo in todos:
         if todo.case:
-            for agency_id in todo.agencies:
+            for agency_id in todo.awaited_agency_ids:
                 case_ids_by_agency.setdefault(agency_id, []).append(todo.task.case_id)
 
     staffed_agency_ids = {agency_id for agency_id, _ in list_agency_options(ctx)} if case_ids_by_agency else set()
@@ -198,7 +198,7 @@ def _group_tasks_by_urgency(ctx: PageContext, todos: Sequence[Todo]) -> Iterator
     todos_by_group: dict[str, list[Todo]] = {name: [] for name in ("sudden", "late", "week", "later", "asked")}
     for todo in todos:
         due_at = todo.task.until
-        awaits_consulted_agency = bool(todo.agencies)
+        awaits_consulted_agency = bool(todo.awaited_agency_ids)
         if awaits_consulted_agency:
             todos_by_group["asked"].append(todo)
         elif todo.case and todo.case.is_urgent:
@@ -250,7 +250,7 @@ def _build_case_preview(ctx: PageContext, todos: Sequence[Todo]) -> CasePreview 
     check_visible(may_read_nomination(ctx.visibility, case), "nomination", case.id)
     round_ = ctx.container.case_queries.find_rounds_by_id([case.round_id]).get(case.round_id)
     rank, score = find_rank_and_score(case, round_)
-    papers = sort_dossier_versions(case, ctx.container.case_queries.list_chain_entries(case.chain)).current
+    papers = sort_dossier_versions(case, ctx.container.case_queries.list_chain_entries(case.chain)).current_files
     return CasePreview(
         todo=todo,
         deadline_source=deadline_source,

@@ -37,7 +37,7 @@ class CasePaper:
     label: str
     download_url: str
     build_preview: Callable[[], PaperPreview]
-    size: int = 0
+    size_bytes: int = 0
     """In bytes; 0 for a generated paper."""
     word_url: str = ""
     """The URL of an editable Word draft."""
@@ -52,14 +52,17 @@ def list_case_papers(case: NominationView, ctx: PageContext) -> Iterator[CasePap
     dossier = case.dossier
     new_papers = dossier.last_return.new_papers if dossier.last_return else ()
     current_papers = sorted(
-        dossier.current, key=lambda paper: (paper not in new_papers, paper.kind != DocumentKind.ACHIEVEMENT_REPORT)
+        dossier.current_files,
+        key=lambda paper: (paper not in new_papers, paper.kind != DocumentKind.ACHIEVEMENT_REPORT),
     )
-    for paper in (*current_papers, *dossier.replaced):
+    for paper in (*current_papers, *dossier.replaced_files):
         label = _format_upload_label(case, ctx, paper, is_new=paper in new_papers and not nomination.is_closed)
         key = paper.sha256[:12]
         file_url = build_paper_download_url(paper)
         build_preview = partial(_preview_uploaded_paper, ctx, paper)
-        yield CasePaper(key, label, file_url, build_preview, size=paper.size, is_folded=paper in dossier.replaced)
+        yield CasePaper(
+            key, label, file_url, build_preview, size_bytes=paper.size, is_folded=paper in dossier.replaced_files
+        )
 
     uploaded_kinds = {paper.kind for paper in nomination.dossier}
     sources = ctx.container.paper_sources
@@ -94,7 +97,7 @@ def _format_upload_label(case: NominationView, ctx: PageContext, paper: Document
     """
     label = ctx.get_short_paper_label(paper.kind)
     dossier = case.dossier
-    current_files_of_kind = [file for file in dossier.current if file.kind == paper.kind]
+    current_files_of_kind = [file for file in dossier.current_files if file.kind == paper.kind]
     if current_files_of_kind == [paper] and not is_new:
         return label
 
@@ -114,7 +117,7 @@ def _format_upload_label(case: NominationView, ctx: PageContext, paper: Document
 
     if is_new:
         return ctx.say("page.nomination.new_paper", name=label)
-    if paper in dossier.replaced:
+    if paper in dossier.replaced_files:
         return ctx.say("page.nomination.replaced_paper", name=label, at=upload_entry.at)
     is_only_upload_of_kind = len(current_files_of_kind) == len(page_files)
     if is_only_upload_of_kind:

@@ -28,16 +28,18 @@ def _build_appraisal_form_options(
     ctx: PageContext, case: NominationView, suggested_remarks: tuple[str, ...]
 ) -> FormOptions:
     """Build the appraisal form's options. If conditions are unproven, the remark is required and has no default."""
-    file_fields = [FileField("appraisal", is_rare=True)]
+    file_fields = [FileField("appraisal", is_folded=True)]
     if case.conditions.eligibility and case.conditions.eligibility.answer is Answer.NOT_ELIGIBLE:
-        return FormOptions(file_fields=file_fields, intro=[ctx.say("page.eligibility.unmet")])
+        return FormOptions(file_fields=file_fields, intro_sentences=[ctx.say("page.eligibility.unmet")])
     if case.conditions.eligibility is None or case.conditions.eligibility.answer is not Answer.CANNOT_TELL:
-        return FormOptions(file_fields=file_fields, phrases={"remark": suggested_remarks})
+        return FormOptions(file_fields=file_fields, suggestions={"remark": suggested_remarks})
     if not case.conditions.has_unproven_conditions:  # only a namesake leaves the verdict open
         return FormOptions(file_fields=file_fields, required={"remark": True})
     if case.conditions.may_ticks_replace_remark or case.rulebook.unproven is not Unproven.NOTE:
         return FormOptions(file_fields=file_fields)
-    return FormOptions(file_fields=file_fields, intro=[ctx.say("page.eligibility.open")], required={"remark": True})
+    return FormOptions(
+        file_fields=file_fields, intro_sentences=[ctx.say("page.eligibility.open")], required={"remark": True}
+    )
 
 
 def build_act_form_options(
@@ -58,31 +60,31 @@ def build_act_form_options(
         nomination_requests.Resubmit: _build_resubmission_form_options(case, required_paper_kinds),
         nomination_requests.RecordUnitDecision: FormOptions(
             file_fields=[FileField("award_decision")],
-            intro=_list_move_warnings(ctx, nomination)
+            intro_sentences=_list_move_warnings(ctx, nomination)
             if nomination_requests.RecordUnitDecision in offered_requests
             else [],
         ),
         nomination_requests.ReturnForSupplement: FormOptions(
             {"to_bring": ctx.build_select_options("paper", dict.fromkeys((*required_paper_kinds, "confirmation")))},
             required={"reason": False},
-            phrases={"reason": list_reasons_if_offered(nomination_requests.ReturnForSupplement)},
-            takes_more=["to_bring"],
-            intro=_list_return_warnings(ctx, nomination),
+            suggestions={"reason": list_reasons_if_offered(nomination_requests.ReturnForSupplement)},
+            free_text_fields=["to_bring"],
+            intro_sentences=_list_return_warnings(ctx, nomination),
         ),
         nomination_requests.CorrectSpelling: _build_spelling_form_options(ctx, case, offered_requests),
         nomination_requests.Refuse: FormOptions(required={"ground": True}, is_irreversible=True),
         nomination_requests.Complain: FormOptions(
-            intro=[say("page.incident.answered_by", role=get_complaint_answerer_role(nomination))]
+            intro_sentences=[say("page.incident.answered_by", role=get_complaint_answerer_role(nomination))]
         ),
         nomination_requests.AnnulPaperVote: FormOptions(is_irreversible=True),
         nomination_requests.Withdraw: FormOptions(
-            intro=[say("page.nomination.withdrawal_final")] if nomination.stage in LISTED_STAGES else [],
+            intro_sentences=[say("page.nomination.withdrawal_final")] if nomination.stage in LISTED_STAGES else [],
             is_irreversible=True,
         ),
         **_build_hold_form_options(ctx, nomination),
         **_build_consultation_form_options(ctx, nomination, offered_requests),
         nomination_requests.RecordRecovery: FormOptions(
-            intro=[] if money_due_vnd is None else [say("page.incident.money_due", due=money_due_vnd)]
+            intro_sentences=[] if money_due_vnd is None else [say("page.incident.money_due", due=money_due_vnd)]
         ),
     }
 
@@ -102,14 +104,14 @@ def _list_return_warnings(ctx: PageContext, nomination: Nomination) -> list[str]
 
 def _build_resubmission_form_options(case: NominationView, required_paper_kinds: Sequence[str]) -> FormOptions:
     nomination = case.nomination
-    sent_paper_kinds = [paper.kind for paper in case.dossier.sent_by_unit]
+    sent_paper_kinds = [paper.kind for paper in case.dossier.files_sent_by_unit]
     file_fields = []
     for paper_kind in dict.fromkeys((*nomination.to_bring, *required_paper_kinds, *sent_paper_kinds)):
         if paper_kind in nomination.to_bring:
             file_fields.append(FileField(paper_kind, is_required=True))
         else:
-            file_names = [paper.name for paper in case.dossier.current if paper.kind == paper_kind]
-            file_fields.append(FileField(paper_kind, stored_name=", ".join(file_names)))
+            file_names = [paper.name for paper in case.dossier.current_files if paper.kind == paper_kind]
+            file_fields.append(FileField(paper_kind, stored_file_name=", ".join(file_names)))
 
     particulars = nomination.particulars
     is_person = nomination.subject_kind is SubjectKind.INDIVIDUAL
@@ -152,7 +154,7 @@ def _build_spelling_form_options(
             "printed_details": particulars.printed_details,
         },
         hidden=hidden_fields,
-        intro=list(_introduce_spelling_form(ctx, case))
+        intro_sentences=list(_introduce_spelling_form(ctx, case))
         if nomination_requests.CorrectSpelling in offered_requests
         else [],
     )
@@ -180,7 +182,7 @@ def _build_hold_form_options(ctx: PageContext, nomination: Nomination) -> FormOp
     return {
         nomination_requests.OpenHold: FormOptions(
             {"cause": ctx.build_select_options("hold_cause", DIRECT_HOLD_CAUSES)},
-            intro=[ctx.say("page.nomination.hold_leaves_draft")] if is_in_draft else [],
+            intro_sentences=[ctx.say("page.nomination.hold_leaves_draft")] if is_in_draft else [],
             is_irreversible=True,
         ),
         nomination_requests.CloseHold: FormOptions({"hold_id": hold_options}),
@@ -208,7 +210,7 @@ def _build_consultation_form_options(
         list_consultable_agencies(ctx, nomination.unit_id) if nomination_requests.Consult in offered_requests else ()
     )
     return {
-        nomination_requests.Consult: FormOptions({"agency_id": agency_options}, takes_more=["agency_id"]),
+        nomination_requests.Consult: FormOptions({"agency_id": agency_options}, free_text_fields=["agency_id"]),
         nomination_requests.AnswerConsultation: FormOptions(
             {
                 "consultation_id": [

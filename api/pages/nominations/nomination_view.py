@@ -216,12 +216,12 @@ class NominationView:
         case = self.nomination
         ctx = self._ctx
         summary = ctx.load_case_summaries([case])[case.id]
-        needs_expected_citation = not (summary.merit or case.decision_id or Station.UNIT_DECISION in case.route)
+        needs_expected_citation = not (summary.citation or case.decision_id or Station.UNIT_DECISION in case.route)
         if ctx.past_day or not needs_expected_citation or not self.conditions.judgement:
             return summary
         bloc_name = map_bloc_names(ctx.queries_as_of_day, [case])[case.id]
         citation = format_expected_citation(case, self.conditions.judgement.verdict, self.rulebook, bloc_name=bloc_name)
-        return replace(summary, merit=citation)
+        return replace(summary, citation=citation)
 
     @property
     def stage_label(self) -> str:

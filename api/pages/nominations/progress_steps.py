@@ -70,7 +70,7 @@ def _make_current_step(case: NominationView, ctx: PageContext, station: Station)
 
 def describe_who_has_case(case: NominationView, ctx: PageContext, pending_acts: list[PendingAct]) -> str:
     """Say who must act on the nomination and since when, or return "" if there is nobody to name."""
-    person_names = [name for pending_act in pending_acts for name in pending_act.people]
+    person_names = [name for pending_act in pending_acts for name in pending_act.party_names]
     if case.nomination.is_closed or case.has_missed_ballot or not person_names:
         return ""
 

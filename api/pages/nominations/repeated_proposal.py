@@ -40,7 +40,9 @@ def fill_form_from_earlier_case(ctx: PageContext, nomination_id: str, unit_id: s
     fields += [("initiatives", initiative_id) for initiative_id in case.initiatives]
 
     dossier = sort_dossier_versions(case, queries.list_chain_entries(case.chain, ctx.visibility.unlogged))
-    return RedisplayedForm(message="", form=Form(FormData([*fields])), status=200, stored_files=dossier.sent_by_unit)
+    return RedisplayedForm(
+        message="", form=Form(FormData([*fields])), status=200, stored_files=dossier.files_sent_by_unit
+    )
 
 
 def _map_identity_fields(ctx: PageContext, case: Nomination) -> dict[str, str]:

@@ -35,7 +35,7 @@ class BodyVote:
     body_name: str
     is_secret: bool
     meets_at: datetime | None = None
-    is_open: bool = False
+    is_under_way: bool = False
     is_hidden: bool = False
     """True if the user may not read the council's sittings."""
     ballot_id: str = ""
@@ -63,7 +63,7 @@ def build_bloc_vote(
         station=Station.BLOC,
         body_name=round_.bloc_name,
         is_secret=rule.bloc_ballot.secret,
-        is_open=is_open,
+        is_under_way=is_open,
         ballot_id=ballot_id,
         paper_counts=round_.paper_counts,
         totals=None if is_open else _find_vote_totals(summary, nomination_id, round_.chain, minutes),
@@ -88,7 +88,7 @@ def build_council_vote(
         body_name=sitting.council_name,
         is_secret=rule.council_ballot.secret,
         meets_at=sitting.meets_at,
-        is_open=sitting.stage is SittingStage.VOTING,
+        is_under_way=sitting.stage is SittingStage.VOTING,
         ballot_id=previous_tally.ballot_id if previous_tally and is_on_paper_without_revote else sitting.ballot_id,
         paper_counts=sitting.paper_counts,
         totals=totals,

@@ -149,10 +149,10 @@ CALENDAR_YEARS = range(1900, 9001)
 class WhatIfCheck:
     """The chosen award, the facts that it needs, and the result; all empty until an award is chosen."""
 
-    rule: AwardRule | None = None
+    award_rule: AwardRule | None = None
     claim: Claim | None = None
     needed_fact_codes: tuple[str, ...] = ()
-    result: Foresight | None = None
+    foresight: Foresight | None = None
     """None until the user asks for the verdict."""
 
 
@@ -224,10 +224,12 @@ def _run_what_if_check(ctx: PageContext, params: dict[str, str], *, without_fact
 
 
 def _list_ground_options(ctx: PageContext, check: WhatIfCheck) -> list[tuple[str, str]]:
-    if not (check.rule and check.claim):
+    if not (check.award_rule and check.claim):
         return []
     return [
-        (ground.id, ctx.get_localized_name(ground)) for ground in check.rule.grounds if check.claim.kind in ground.kinds
+        (ground.id, ctx.get_localized_name(ground))
+        for ground in check.award_rule.grounds
+        if check.claim.kind in ground.kinds
     ]
 
 

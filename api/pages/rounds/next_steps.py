@@ -32,7 +32,7 @@ class RoundLink:
     is_awaited: bool = False
     """Whether the round waits for the user to take this step."""
     act: str = ""
-    until: datetime | None = None
+    due_at: datetime | None = None
     """The deadline, if the link stands for a task that has one."""
     chain: str = ""
     """The chain of the case that has the task, if the link stands for one."""
@@ -60,7 +60,7 @@ def find_next_step(ctx: PageContext, round_: BlocRound) -> RoundLink | None:
         label=ctx.get_task_label(task.act),
         is_awaited=True,
         act=task.act,
-        until=task.until,
+        due_at=task.until,
         chain=task.subject,
     )
 

@@ -15,14 +15,14 @@ class AwardTarget:
 
     award_id: str
     is_registered: bool
-    case: CaseIndexRow | None = None
+    nomination: CaseIndexRow | None = None
 
 
 @dataclass(frozen=True)
 class UnitTargets:
     unit_id: str
     registration: Registration | None
-    awards: tuple[AwardTarget, ...]
+    award_targets: tuple[AwardTarget, ...]
 
 
 def list_unit_award_targets(

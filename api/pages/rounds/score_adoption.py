@@ -118,7 +118,7 @@ def _map_recorded_points(cells: Sequence[ScoreCell], is_correction: bool) -> dic
     """Map criterion codes to the adopted points for a correction, else to those of the cross-check or self-score."""
     points_by_code = {}
     for cell in cells:
-        entry = cell.final_entry if is_correction else (cell.cross_entry or cell.self_entry)
+        entry = cell.final_entry if is_correction else (cell.cross_check_entry or cell.self_entry)
         if entry:
             points_by_code[cell.criterion.code] = entry.points
     return points_by_code

@@ -34,7 +34,7 @@ class ScoreCell:
     unit_score: ScoreLine
     criterion: Criterion
     self_entry: SheetLine | None
-    cross_entry: SheetLine | None
+    cross_check_entry: SheetLine | None
     final_entry: SheetLine | None
 
     @property
@@ -46,16 +46,18 @@ class ScoreCell:
         return [dispute for dispute in self.unit_score.disputes if dispute.criterion in ("", self.criterion.code)]
 
     @cached_property
-    def entered_scores(self) -> tuple[SheetLine, ...]:
-        return tuple(entry for entry in (self.self_entry, self.cross_entry, self.final_entry) if entry is not None)
+    def entries(self) -> tuple[SheetLine, ...]:
+        return tuple(
+            entry for entry in (self.self_entry, self.cross_check_entry, self.final_entry) if entry is not None
+        )
 
     @property
-    def latest_score(self) -> SheetLine | None:
-        return self.entered_scores[-1] if self.entered_scores else None
+    def latest_entry(self) -> SheetLine | None:
+        return self.entries[-1] if self.entries else None
 
     @cached_property
     def has_differing_scores(self) -> bool:
-        return len({entry.points for entry in self.entered_scores}) > 1
+        return len({entry.points for entry in self.entries}) > 1
 
 
 @dataclass(frozen=True)
@@ -85,7 +87,7 @@ class ScoreGrid:
     def list_unit_cells(self, unit_score: ScoreLine) -> list[ScoreCell]:
         if unit_score not in self.unit_scores:  # it has ended without a score
             return [
-                ScoreCell(unit_score, row.criterion, self_entry=None, cross_entry=None, final_entry=None)
+                ScoreCell(unit_score, row.criterion, self_entry=None, cross_check_entry=None, final_entry=None)
                 for row in self.rows
             ]
         column_index = self.unit_scores.index(unit_score)
@@ -117,7 +119,9 @@ def build_score_grid(ctx: PageContext, round_: BlocRound) -> ScoreGrid:
         self_entry = sheets.get((unit_score.unit_id, SheetKind.SELF), {}).get(criterion.code)
         cross_entry = sheets.get((unit_score.unit_id, SheetKind.CROSS), {}).get(criterion.code)
         final_entry = sheets.get((unit_score.unit_id, SheetKind.FINAL), {}).get(criterion.code)
-        return ScoreCell(unit_score, criterion, self_entry=self_entry, cross_entry=cross_entry, final_entry=final_entry)
+        return ScoreCell(
+            unit_score, criterion, self_entry=self_entry, cross_check_entry=cross_entry, final_entry=final_entry
+        )
 
     rows = []
     for criterion in table.criteria:

@@ -15,7 +15,7 @@ class TopRankAward:
 
     award: AwardRule
     rank_count: int
-    condition: Stated | None
+    leading_condition: Stated | None
     """The Law's condition on leading the bloc."""
 
 
@@ -31,5 +31,5 @@ def list_top_rank_awards(ctx: PageContext, round_: BlocRound | None) -> list[Top
     return [
         top_award
         for top_award in awards
-        if top_award.condition or top_award.award.candidates is CandidateRule.TOP_SCORER
+        if top_award.leading_condition or top_award.award.candidates is CandidateRule.TOP_SCORER
     ]

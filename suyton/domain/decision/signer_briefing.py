@@ -80,17 +80,17 @@ class NameChange:
 @dataclass(frozen=True)
 class UnusualFact:
     kind: IrregularityKind
-    by: str = ""
+    party_name: str = ""
     """The agency or official concerned."""
-    text: str = ""
+    statement: str = ""
     """What they wrote."""
-    answer: str = ""
+    standing_body_answer: str = ""
     """How the standing body answered or concluded."""
     findings: tuple[Finding, ...] = ()
     """What speaks against the award on the nominee's records, or on a namesake's."""
     violation: Violation | None = None
     """What `suyton verify` reports."""
-    unclear: PassWithUnprovenConditions | None = None
+    unproven_pass: PassWithUnprovenConditions | None = None
     """The conditions that the appraisal passed without proof."""
     spelling: SpellingCorrection | None = None
     name_change: NameChange | None = None
@@ -103,10 +103,10 @@ class RecipientBriefing:
     """Name, post and unit, distinct from any namesake's."""
     votes: tuple[VoteResult, ...] = ()
     """Those of the case's summary."""
-    unusual: tuple[UnusualFact, ...] = ()
+    unusual_facts: tuple[UnusualFact, ...] = ()
     """The unusual facts, the gravest first."""
     needs_vote: bool = True
-    results: str = ""
+    achievement_text: str = ""
     """The achievement in the unit's own words."""
 
 
@@ -121,7 +121,7 @@ class VoteRange:
 
 @dataclass(frozen=True)
 class Briefing:
-    recipients: tuple[RecipientBriefing, ...]
+    recipient_briefings: tuple[RecipientBriefing, ...]
 
     @property
     def unusual_first(self) -> list[RecipientBriefing]:
@@ -129,34 +129,38 @@ class Briefing:
 
         def rank_gravest_fact(recipient: RecipientBriefing) -> int:
             return (
-                _GRAVITY_RANKS_BY_KIND[recipient.unusual[0].kind] if recipient.unusual else len(_GRAVITY_RANKS_BY_KIND)
+                _GRAVITY_RANKS_BY_KIND[recipient.unusual_facts[0].kind]
+                if recipient.unusual_facts
+                else len(_GRAVITY_RANKS_BY_KIND)
             )
 
-        return sorted(self.recipients, key=rank_gravest_fact)
+        return sorted(self.recipient_briefings, key=rank_gravest_fact)
 
     @property
     def unusual_counts(self) -> dict[IrregularityKind, int]:
         """The number of recipients with each kind of unusual fact; kinds that do not occur are left out."""
         counts_by_kind = Counter[IrregularityKind]()
-        for recipient in self.recipients:
-            counts_by_kind.update({fact.kind for fact in recipient.unusual})
+        for recipient in self.recipient_briefings:
+            counts_by_kind.update({fact.kind for fact in recipient.unusual_facts})
         return {kind: counts_by_kind[kind] for kind in IrregularityKind if counts_by_kind[kind]}
 
     @property
     def citations(self) -> list[str]:
-        return list(dict.fromkeys(briefing.recipient.merit for briefing in self.recipients if briefing.recipient.merit))
+        return list(
+            dict.fromkeys(briefing.recipient.merit for briefing in self.recipient_briefings if briefing.recipient.merit)
+        )
 
     @property
     def vote_ranges(self) -> list[VoteRange]:
         """The results with the lowest and the highest share of yes votes, for each body that voted."""
         all_votes: list[VoteResult] = []
-        for recipient in self.recipients:
+        for recipient in self.recipient_briefings:
             all_votes.extend(recipient.votes)
 
         ranges = []
         for station in Station:
             votes = [vote for vote in all_votes if vote.body is station]
-            votes.sort(key=lambda vote: vote.yes / max(vote.of, 1))
+            votes.sort(key=lambda vote: vote.yes / max(vote.base_voter_count, 1))
             if votes:
                 ranges.append(VoteRange(votes[0], votes[-1], len(votes)))
         return ranges
@@ -199,9 +203,9 @@ def list_unusual_facts(
 
 def list_facts_for_voters(summary: CaseSummary) -> Iterator[UnusualFact]:
     """Yield what the appraisal left unproven, and what is not met today."""
-    if summary.unclear:
-        yield _build_override_fact(summary.unclear)
-    yield from _split_off_similar_deeds(summary.unmet)
+    if summary.unproven_pass:
+        yield _build_override_fact(summary.unproven_pass)
+    yield from _split_off_similar_deeds(summary.unmet_findings)
 
 
 def _split_off_similar_deeds(findings: Sequence[Finding]) -> Iterator[UnusualFact]:
@@ -213,14 +217,14 @@ def _split_off_similar_deeds(findings: Sequence[Finding]) -> Iterator[UnusualFac
 
 def _build_override_fact(unproven_pass: PassWithUnprovenConditions) -> UnusualFact:
     return UnusualFact(
-        IrregularityKind.CHECK_OVERRIDDEN, unproven_pass.passed_by, unproven_pass.reason, unclear=unproven_pass
+        IrregularityKind.CHECK_OVERRIDDEN, unproven_pass.passed_by, unproven_pass.reason, unproven_pass=unproven_pass
     )
 
 
 def _list_appraisal_facts(case: Nomination, entries: Sequence[Entry], summary: CaseSummary) -> Iterator[UnusualFact]:
     """Yield what was unusual in how the standing body received and passed the dossier."""
-    if summary.unclear:
-        yield _build_override_fact(summary.unclear)
+    if summary.unproven_pass:
+        yield _build_override_fact(summary.unproven_pass)
 
     appraisal_entry = find_valid_appraisal_entry(case, entries)
     if appraisal_entry and appraisal_entry.facts.get("own_unit"):
@@ -265,7 +269,10 @@ def list_name_facts(recipient: Recipient, case: Nomination) -> Iterator[UnusualF
 
     for correction in case.spelling_corrections:
         yield UnusualFact(
-            IrregularityKind.SPELLING_CORRECTED, by=correction.corrected_by, text=correction.reason, spelling=correction
+            IrregularityKind.SPELLING_CORRECTED,
+            party_name=correction.corrected_by,
+            statement=correction.reason,
+            spelling=correction,
         )
 
 
@@ -284,7 +291,9 @@ def _list_opinion_facts(case: Nomination) -> Iterator[UnusualFact]:
             )
             yield UnusualFact(kind, consultation.agency_name, consultation.remark)
         elif consultation.answer in {AgencyAnswer.DISPENSED, AgencyAnswer.CONSENT_BY_SILENCE}:
-            yield UnusualFact(IrregularityKind.OPINION_MISSING, consultation.agency_name, answer=consultation.remark)
+            yield UnusualFact(
+                IrregularityKind.OPINION_MISSING, consultation.agency_name, standing_body_answer=consultation.remark
+            )
 
 
 def _list_undone_objections(case: Nomination, entries: Iterable[Entry]) -> Iterator[UnusualFact]:
@@ -303,8 +312,8 @@ def _list_undone_objections(case: Nomination, entries: Iterable[Entry]) -> Itera
 
 def _list_dispute_facts(case: Nomination) -> Iterator[UnusualFact]:
     for objection in case.publication.objections if case.publication else ():
-        yield UnusualFact(IrregularityKind.OBJECTION, text=objection.text, answer=objection.answer)
+        yield UnusualFact(IrregularityKind.OBJECTION, statement=objection.text, standing_body_answer=objection.answer)
     for complaint in case.complaints:
-        yield UnusualFact(IrregularityKind.COMPLAINT, text=complaint.text, answer=complaint.answer)
+        yield UnusualFact(IrregularityKind.COMPLAINT, statement=complaint.text, standing_body_answer=complaint.answer)
     for hold in case.holds:
-        yield UnusualFact(IrregularityKind.HOLD, text=hold.reason, answer=hold.closing_reason)
+        yield UnusualFact(IrregularityKind.HOLD, statement=hold.reason, standing_body_answer=hold.closing_reason)

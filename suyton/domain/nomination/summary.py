@@ -46,7 +46,7 @@ class VoteResult:
     chain: str
     """The round or the sitting."""
     result: LineResult
-    of: int
+    base_voter_count: int
     """The number of voters on which the share in favour is based. Some rules leave the recused out of it."""
     yes: int
     no: int
@@ -94,7 +94,7 @@ class LaterDecision:
     decided_on: date | None
     signer_name: str
     recovered_vnd: int
-    names: str = ""
+    recipient_names: str = ""
     """Whom it concerns, if that is only some of the recipients who are summed up."""
 
 
@@ -109,7 +109,7 @@ class AwardGrant:
     prize_vnd: int | None = None
     is_issued: bool = True
     """False between the signature and the seal."""
-    changes: tuple[LaterDecision, ...] = ()
+    later_decisions: tuple[LaterDecision, ...] = ()
     signed_at: datetime | None = None
     """The time of a digital signature. A paper has only its date."""
 
@@ -119,21 +119,21 @@ class CaseSummary:
     """A case's summary for one reader, without the parts that they may not read."""
 
     nomination_id: str
-    name: str
+    nominee_name: str
     award_id: str
     year: int
     is_school_year: bool
-    merit: str
+    citation: str
     """The citation for the certificate."""
-    results: str
+    achievement_text: str
     """The achievement in the unit's own words."""
     votes: tuple[VoteResult, ...]
-    unclear: PassWithUnprovenConditions | None
+    unproven_pass: PassWithUnprovenConditions | None
     """The conditions that the appraisal passed without proof; None if there were none."""
     grant: AwardGrant | None
     stage: NominationStage = NominationStage.NEW
     needs_vote: bool = True
-    unmet: tuple[Finding, ...] = ()
+    unmet_findings: tuple[Finding, ...] = ()
     """What speaks against the award today although the case has passed its appraisal."""
     appraisal: PassedAppraisal | None = None
     is_draft_in_review: bool = False
@@ -180,7 +180,7 @@ def map_vote_results(
             body=station,
             chain=voting_body.chain,
             result=candidate.result,
-            of=candidate.of,
+            base_voter_count=candidate.of,
             yes=candidate.yes,
             no=candidate.no,
             abstain=candidate.abstain,

@@ -25,7 +25,7 @@ class AwardFit:
     """Lower is better; see `_rank_claim`."""
 
     @property
-    def is_remote(self) -> bool:
+    def is_unlikely(self) -> bool:
         """Return whether the award is unlikely for this subject, or the record lacks a fact of an earlier year."""
         is_long_shot, lacks_past_fact, *_ = self.rank
         return bool(is_long_shot or lacks_past_fact)

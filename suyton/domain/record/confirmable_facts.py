@@ -156,10 +156,10 @@ class OpenConditions:
 
     @property
     def evidence_for_new_facts(self) -> DocumentReference | None:
-        return choose_evidence(self.dossier.current)
+        return choose_evidence(self.dossier.current_files)
 
     def is_evidence_replaced(self, fact: RecordedFact) -> bool:
-        return any(paper.sha256 == fact.evidence for paper in self.dossier.replaced)
+        return any(paper.sha256 == fact.evidence for paper in self.dossier.replaced_files)
 
     @cached_property
     def routine_facts(self) -> dict[str, Fact]:

@@ -11,12 +11,12 @@ from suyton.domain.units.organisation import UnitHistories
 
 @dataclass(frozen=True)
 class YearsHonoured:
-    subject: SubjectRecord
-    awards: Mapping[int, tuple[str, ...]]
+    record: SubjectRecord
+    award_ids_by_year: Mapping[int, tuple[str, ...]]
     """Award ids by year, without cancelled ones."""
     latest_year: int
     """The latest year of the requested award, or of any award; 0 for none."""
-    imported_from: Mapping[int, Mapping[str, str]] = field(default_factory=dict)
+    import_hashes_by_year: Mapping[int, Mapping[str, str]] = field(default_factory=dict)
     """For imported awards, the hash of their list, by year and award id."""
 
 

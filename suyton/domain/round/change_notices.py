@@ -113,12 +113,12 @@ def _announce_changed_tie(before: BlocRound, step: Step[BlocRound]) -> Iterator[
     """Tell the leader that a tie has fewer candidates."""
     after = step.state
     old_tied_names = [
-        candidate_result.line.unit_name
+        candidate_result.tally_line.unit_name
         for candidate_result in list_candidate_results(before)
         if candidate_result.is_tied
     ]
     new_tied_names = [
-        candidate_result.line.unit_name
+        candidate_result.tally_line.unit_name
         for candidate_result in list_candidate_results(after)
         if candidate_result.is_tied
     ]

@@ -180,9 +180,9 @@ def list_acts_on_count(round_: BlocRound, tally: Tally) -> Iterator[AddressedAct
     # The tally calls a tie that was lost on scores or in a second ballot “over quota”.
     # `ExplainedResult.result` corrects that.
     lost_tie_causes_by_tally = {
-        candidate_result.line: candidate_result.cause
+        candidate_result.tally_line: candidate_result.cause
         for candidate_result in list_candidate_results(round_)
-        if candidate_result.result is not candidate_result.line.result
+        if candidate_result.result is not candidate_result.tally_line.result
     }
     for candidate_tally in ties.list_open_ties(tally) or tally.lines:
         if candidate_tally.nomination_id in void_acts_by_id:

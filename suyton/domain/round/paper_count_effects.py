@@ -33,20 +33,20 @@ class RowEffect:
     candidate: Candidate
     nomination: Nomination | None
     """None if the unit has sent no dossier."""
-    line: TallyLine | None
+    tally_line: TallyLine | None
     """The candidate's tally. None if the count does not list it, or its unit lacks the lead that the award requires."""
-    replaced_line: TallyLine | None
+    replaced_tally_line: TallyLine | None
     """The candidate's tally in the count that this one replaces; None if it had none."""
 
     @property
     def changes_result(self) -> bool:
-        if self.line is None or self.replaced_line is None:
-            return self.line is not self.replaced_line
-        return self.line.result is not self.replaced_line.result
+        if self.tally_line is None or self.replaced_tally_line is None:
+            return self.tally_line is not self.replaced_tally_line
+        return self.tally_line.result is not self.replaced_tally_line.result
 
     @property
     def loses_place(self) -> bool:
-        had_won = self.replaced_line is not None and self.replaced_line.result is LineResult.CARRIED
+        had_won = self.replaced_tally_line is not None and self.replaced_tally_line.result is LineResult.CARRIED
         return had_won and self.changes_result
 
     @property
@@ -59,16 +59,18 @@ class RowEffect:
         """Whether the nomination must be put on the ballot to receive this result."""
         case = self.nomination
         if case is None:
-            return self.line is not None  # its dossier may arrive while the count is being confirmed
+            return self.tally_line is not None  # its dossier may arrive while the count is being confirmed
         if case.stage is NominationStage.REFUSED:
             return self.loses_place  # otherwise the unit could bypass the lost vote by resubmitting
         if case.stage is NominationStage.NOT_ACCLAIMED:
             # The case's stored reason quotes its votes, so it must be updated even if only the figures change.
-            has_other_votes = self.line and self.replaced_line and self.line.yes != self.replaced_line.yes
-            return self.line is not None and (self.changes_result or bool(has_other_votes))
+            has_other_votes = (
+                self.tally_line and self.replaced_tally_line and self.tally_line.yes != self.replaced_tally_line.yes
+            )
+            return self.tally_line is not None and (self.changes_result or bool(has_other_votes))
 
         was_annulled = case.awaits_new_count or case.outcome == Outcome.PAPER_VOTE_ANNULLED
-        needs_result = self.changes_result or (was_annulled and self.line is not None)
+        needs_result = self.changes_result or (was_annulled and self.tally_line is not None)
         return needs_result and is_allowed_at(NominationAct.PLACE_BY_MINUTES, case.stage)
 
 

@@ -36,7 +36,7 @@ class ResultCause(StrEnum):
 class ExplainedResult:
     """A candidate's latest count, and the cause of its result."""
 
-    line: TallyLine
+    tally_line: TallyLine
     """The candidate's tally."""
     cause: ResultCause
 
@@ -44,7 +44,11 @@ class ExplainedResult:
     def result(self) -> LineResult:
         """The line's result, where a count calls a tie that is lost on scores or in a second ballot over the quota."""
         was_tied = self.cause in {ResultCause.SCORES, ResultCause.SECOND_BALLOT}
-        return LineResult.TIE_LOST if was_tied and self.line.result is LineResult.OVER_QUOTA else self.line.result
+        return (
+            LineResult.TIE_LOST
+            if was_tied and self.tally_line.result is LineResult.OVER_QUOTA
+            else self.tally_line.result
+        )
 
     @property
     def has_left(self) -> bool:
@@ -53,11 +57,11 @@ class ExplainedResult:
     @property
     def has_place(self) -> bool:
         """Whether the candidate has one of the award's quota places."""
-        return self.line.result is LineResult.CARRIED and not self.has_left
+        return self.tally_line.result is LineResult.CARRIED and not self.has_left
 
     @property
     def is_tied(self) -> bool:
-        return self.line.result in OPEN_TIE_RESULTS and not self.has_left
+        return self.tally_line.result in OPEN_TIE_RESULTS and not self.has_left
 
 
 _CAUSE_BY_KIND = {
@@ -154,7 +158,9 @@ def list_tie_losers_by_old_scores(round_: BlocRound) -> list[TallyLine]:
         for candidate_result in list_candidate_results(round_)
         if candidate_result.cause is ResultCause.SCORES
     ]
-    winners = [candidate_result.line for candidate_result in results_decided_by_scores if candidate_result.has_place]
+    winners = [
+        candidate_result.tally_line for candidate_result in results_decided_by_scores if candidate_result.has_place
+    ]
 
     def outranks_a_winner(loser: TallyLine) -> bool:
         rivals = [winner for winner in winners if winner.award_id == loser.award_id]
@@ -164,16 +170,16 @@ def list_tie_losers_by_old_scores(round_: BlocRound) -> list[TallyLine]:
         )
 
     return [
-        candidate_result.line
+        candidate_result.tally_line
         for candidate_result in results_decided_by_scores
-        if not candidate_result.has_place and outranks_a_winner(candidate_result.line)
+        if not candidate_result.has_place and outranks_a_winner(candidate_result.tally_line)
     ]
 
 
 def count_free_places(round_: BlocRound, candidate_results: Iterable[ExplainedResult]) -> dict[str, int]:
     """Count the free places of each award with a quota; a fresh ballot can make the number negative."""
     winner_counts_by_award_id = Counter(
-        candidate_result.line.award_id for candidate_result in candidate_results if candidate_result.has_place
+        candidate_result.tally_line.award_id for candidate_result in candidate_results if candidate_result.has_place
     )
     return {quota.award_id: quota.places - winner_counts_by_award_id[quota.award_id] for quota in round_.quotas}
 

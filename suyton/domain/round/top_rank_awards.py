@@ -153,7 +153,7 @@ def _list_withdrawals_with_displaced(
 def _list_running_candidates(round_: BlocRound, nominations: Sequence[Nomination]) -> list[Candidate]:
     """List those who hold a place, are tied for one, are being voted on, or await a fresh ballot."""
     placed_ids = {
-        candidate_result.line.nomination_id
+        candidate_result.tally_line.nomination_id
         for candidate_result in list_candidate_results(round_)
         if candidate_result.has_place or candidate_result.is_tied
     }

@@ -53,12 +53,12 @@ class BulkProposalOffer:
 
     @property
     def awards(self) -> Mapping[str, AwardRule]:
-        return {rule.id: rule for opening in self.openings for rule in opening.awards}
+        return {rule.id: rule for opening in self.openings for rule in opening.award_rules}
 
     def find_round_id(self, candidature: Candidature) -> str:
         """Return the id of the open round in which this candidature would start, or "" if there is none."""
         for opening in self.openings:
-            rules = (rule for rule in opening.awards if rule.id == candidature.award_id)
+            rules = (rule for rule in opening.award_rules if rule.id == candidature.award_id)
             if opening.round and any(route_begins_in_bloc(candidature, rule) for rule in rules):
                 return opening.round.id
         return ""

@@ -179,7 +179,7 @@ class RequestEnricher:
     def _add_current_files(self, sent_act: SentAct, request: Resubmit) -> Resubmit:
         case: Nomination = self.sender.load_case(sent_act)
         versions = sort_dossier_versions(case, self.database.case_queries.list_chain_entries(case.chain))
-        return replace(request, current_files=versions.sent_by_unit)
+        return replace(request, current_files=versions.files_sent_by_unit)
 
     def _add_rules_for_day_of_receipt(self, sent_act: SentAct, request: SetDayOfReceipt) -> SetDayOfReceipt:
         """Add the case's original rules and arrival time to a request that sets its day of receipt.

@@ -55,7 +55,7 @@ class HealthProblem:
 
     code: str
     facts: Mapping[str, object] = field(default_factory=dict)
-    named: tuple[str, ...] = ()
+    affected_names: tuple[str, ...] = ()
     """The names of the affected items, shown only to those who operate the service."""
 
 
@@ -130,7 +130,7 @@ class ServiceHealth:
             return (HealthProblem("worker_away"),)
         if current_workers := [worker for worker in workers if worker.gets_tasks or worker.waits_for_migration]:
             return await self._check_workers(self._client, current_workers, polled_after)
-        return (HealthProblem("version_not_current", named=tuple(worker.name for worker in workers)),)
+        return (HealthProblem("version_not_current", affected_names=tuple(worker.name for worker in workers)),)
 
     async def _check_workers(
         self, client: Client, workers: list[WorkerStatus], polled_after: datetime | None
@@ -148,13 +148,13 @@ class ServiceHealth:
         for worker, code in codes_by_worker.items():
             if code:
                 names_by_code.setdefault(code, []).append(worker.name)
-        return tuple(HealthProblem(code, named=tuple(names)) for code, names in sorted(names_by_code.items()))
+        return tuple(HealthProblem(code, affected_names=tuple(names)) for code, names in sorted(names_by_code.items()))
 
     def _check_workflows(self, database_problems: Iterable[HealthProblem]) -> Iterator[HealthProblem]:
         stuck_chains: set[str] = set()
         for problem in database_problems:
             if problem.code == "acts_lost":
-                stuck_chains.update(problem.named)
+                stuck_chains.update(problem.affected_names)
         if self._reconciler:
             stuck_chains.update(self._reconciler.stuck_cases)
 
@@ -203,7 +203,7 @@ class ServiceHealth:
             if verification.stale:
                 yield HealthProblem("columns_stale", {"count": verification.stale, "at": verification.ended_at})
             if verification.undestroyed:
-                yield HealthProblem("files_undestroyed", named=verification.undestroyed)
+                yield HealthProblem("files_undestroyed", affected_names=verification.undestroyed)
 
         if unverified_since < datetime.now(UTC) - MAX_NIGHTLY_JOB_AGE:
             yield HealthProblem("book_unverified", {"since": unverified_since})
@@ -232,7 +232,7 @@ class ServiceHealth:
         try:
             trust = self._trust.load_snapshot()
         except (ValueError, OSError, DomainError) as error:  # uploaded files come from the document store
-            yield HealthProblem("trust_unreadable", named=(str(error),))
+            yield HealthProblem("trust_unreadable", affected_names=(str(error),))
             return
 
         certificates_by_name = self._map_bound_certificates(now)
@@ -279,7 +279,7 @@ class ServiceHealth:
         # `certified_by` is set only if the certificate of the authority's issuer is missing.
         unusable_names = [authority.name for authority in authorities if authority.problem or authority.certified_by]
         if unusable_names:
-            yield HealthProblem("authorities_unusable", named=tuple(unusable_names))
+            yield HealthProblem("authorities_unusable", affected_names=tuple(unusable_names))
 
         near_expiries = {}
         for authority in authorities:

@@ -76,8 +76,8 @@ def _load_citation(sources: PaperSources, nomination: Nomination, reader: Reader
     queries = sources.case_queries
     if nomination.stage is not NominationStage.NEW:
         summary = load_case_summaries(queries, sources.rulebooks, reader.visibility, [nomination])[nomination.id]
-        if summary.merit:
-            return summary.merit
+        if summary.citation:
+            return summary.citation
 
     bloc_name = map_bloc_names(queries, [nomination])[nomination.id]
     may_read_record = may_read_unit_data(reader.visibility, nomination.record_unit_id)

@@ -10,12 +10,12 @@ from suyton.adapters.documents.page_images import PageText, extract_page_texts, 
 
 @dataclass(frozen=True)
 class PdfPreview:
-    """A preview for ``parts/pdf_preview.html``. ``address`` is the PDF's URL; add ``?page=1`` for a page image."""
+    """A preview for ``parts/pdf_preview.html``. ``url`` is the PDF's URL; add ``?page=1`` for a page image."""
 
-    address: str
+    url: str
     pages: tuple[PageText, ...]
     sha256: str
-    pictures: tuple[str, ...] = ()
+    image_urls: tuple[str, ...] = ()
     """Page images as data URLs, for a paper that is not stored and so has no URL."""
 
     @property
@@ -34,4 +34,4 @@ def build_inline_preview(pdf: bytes, max_pictures: int | None = None) -> PdfPrev
     preview = build_paper_preview(pdf, "")
     picture_count = len(preview.pages[:max_pictures])
     pngs = (render_page_png(pdf, page_number) or b"" for page_number in range(1, picture_count + 1))
-    return replace(preview, pictures=tuple(f"data:image/png;base64,{b64encode(png).decode()}" for png in pngs))
+    return replace(preview, image_urls=tuple(f"data:image/png;base64,{b64encode(png).decode()}" for png in pngs))

@@ -63,9 +63,9 @@ def list_awaiting_handover(
 
 @dataclass(frozen=True)
 class HandoverStatus:
-    due: date
+    due_on: date
     """The deadline for the handover."""
-    taken: Handover | None
+    handover: Handover | None
     """The handover in which the archive took the dossier; None if that is still to come."""
 
 

@@ -21,7 +21,7 @@ from suyton.services.queries.proposable_awards import AwardOpening
 @dataclass(frozen=True)
 class AwardSuggestion:
     candidature: Candidature
-    rule: AwardRule
+    award_rule: AwardRule
     round: BlocRound | None
     fit: AwardFit
 
@@ -41,7 +41,7 @@ def list_award_suggestions(
         if (opening.unit_id, opening.year, opening.kind) != (nominee.unit_id, nominee.year, nominee.kind):
             continue
         round_id = opening.round.id if opening.round else ""
-        for rule in opening.awards:
+        for rule in opening.award_rules:
             is_route_open = _is_route_open(nominee, rule, opening)
             if is_route_open and suits_nominee(rule, unit_kind, is_within_unit=nominee.is_within_unit):
                 candidature = replace(nominee, award_id=rule.id, round_id=round_id)

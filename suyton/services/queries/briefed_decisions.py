@@ -52,14 +52,16 @@ class BriefedDecision:
         ]
         for recipient_briefing in self.briefing.unusual_first:
             nomination_id = recipient_briefing.recipient.nomination_id
-            for fact in recipient_briefing.unusual:
+            for fact in recipient_briefing.unusual_facts:
                 text = format_unusual_fact(wording, language, fact)
                 warnings.append(BriefingWarning(fact.kind.value, nomination_id, text))
         return tuple(warnings)
 
     def format_warnings_with_names(self, wording: Wording, language: Language) -> list[BriefingWarning]:
         """List the warnings, each beginning with the recipient whom it concerns."""
-        labels_by_id = {briefing.recipient.nomination_id: briefing.label for briefing in self.briefing.recipients}
+        labels_by_id = {
+            briefing.recipient.nomination_id: briefing.label for briefing in self.briefing.recipient_briefings
+        }
         return [
             replace(warning, text=f"{labels_by_id[warning.nomination_id]}. {warning.text}")
             if warning.nomination_id
@@ -96,6 +98,6 @@ def load_briefed_decisions(
 
 
 def _with_briefed_names(decision: Decision, briefing: Briefing) -> Decision:
-    recipients_by_id = {brief.recipient.nomination_id: brief.recipient for brief in briefing.recipients}
+    recipients_by_id = {brief.recipient.nomination_id: brief.recipient for brief in briefing.recipient_briefings}
     recipients = (recipients_by_id.get(recipient.nomination_id, recipient) for recipient in decision.recipients)
     return replace(decision, recipients=tuple(recipients))

@@ -21,17 +21,17 @@ class CandidateProfile:
     summary: CaseSummary
     deed: Deed
     name: str = ""
-    details: str = ""
+    affiliation: str = ""
     """A person's unit, or a unit's bloc."""
 
-    state_order: str = ""
+    state_order_name: str = ""
     """The name of the State order that is requested."""
     bloc_name: str = ""
     score: Decimal | None = None
     """The score adopted by the bloc; only units have one."""
-    place: int = 0
+    rank_in_bloc: int = 0
     """The rank of that score in the bloc, from 1; 0 without a score."""
-    distinction: str = ""
+    name_suffix: str = ""
     """A suffix for the name, such as `` (1985)``, if a namesake has the same details."""
     has_own_citation: bool = False
     """Whether the citation is the unit's own or names an achievement. The standard one tells a voter nothing."""
@@ -47,10 +47,12 @@ def build_candidate_profiles(
         for case in cases
     }
 
-    plain_labels = {case_id: f"{profile.name}, {profile.details}" for case_id, profile in profiles_by_case_id.items()}
+    plain_labels = {
+        case_id: f"{profile.name}, {profile.affiliation}" for case_id, profile in profiles_by_case_id.items()
+    }
     for case_id, label in queries.label_nominees(plain_labels).items():
         if distinction := label.removeprefix(plain_labels[case_id]):
-            profiles_by_case_id[case_id] = replace(profiles_by_case_id[case_id], distinction=distinction)
+            profiles_by_case_id[case_id] = replace(profiles_by_case_id[case_id], name_suffix=distinction)
     return profiles_by_case_id
 
 
@@ -69,11 +71,11 @@ def _build_candidate_profile(case: Nomination, round_: BlocRound | None, summary
         summary=summary,
         deed=case.deed,
         name=name,
-        details=affiliation,
-        state_order=case.particulars.state_order,
+        affiliation=affiliation,
+        state_order_name=case.particulars.state_order,
         bloc_name=bloc_name,
         score=score,
-        place=rank,
+        rank_in_bloc=rank,
         has_own_citation=bool(case.merit or case.achievement_name),
     )
 
@@ -90,7 +92,7 @@ def find_rank_and_score(case: Nomination, round_: BlocRound | None) -> tuple[int
 class CandidateExit:
     """How and when a candidate left the ballot while it was open."""
 
-    way: Aside
+    removal_kind: Aside
     """The manner in which it left, such as a withdrawal."""
     at: datetime
     is_displaced: bool = False

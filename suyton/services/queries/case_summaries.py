@@ -111,14 +111,14 @@ def load_case_summaries(
         is_central = visibility.can_read_whole_province(case.province_id)
         summaries_by_case_id[case.id] = CaseSummary(
             nomination_id=case.id,
-            name=case.honoured_name,
+            nominee_name=case.honoured_name,
             award_id=case.named_award,
             year=case.year,
             is_school_year=case.is_school_year,
-            merit=citation,
-            results=case.summary,
+            citation=citation,
+            achievement_text=case.summary,
             votes=tuple(_list_votes(case, votes_by_meeting)),
-            unclear=find_pass_with_unproven_conditions(appraisal_entry),
+            unproven_pass=find_pass_with_unproven_conditions(appraisal_entry),
             grant=_find_grant(case, decision, recipient, case_changes),
             stage=case.stage,
             needs_vote=Station.BLOC in case.route or case.review_body is not None,
@@ -138,7 +138,8 @@ def load_summaries_for_today(
         database, reader, (case for case in cases if case.stage in OPEN_STAGES_PAST_APPRAISAL)
     )
     return {
-        case_id: replace(summary, unmet=findings_by_case_id.get(case_id, ())) for case_id, summary in summaries.items()
+        case_id: replace(summary, unmet_findings=findings_by_case_id.get(case_id, ()))
+        for case_id, summary in summaries.items()
     }
 
 
@@ -283,7 +284,7 @@ def _find_grant(
         is_signed_for_chairman=decision.capacity == "for_the_chairman",
         prize_vnd=recipient.prize_vnd,
         is_issued=decision.stage is DecisionStage.ISSUED,
-        changes=tuple(
+        later_decisions=tuple(
             _summarise_change(change, changed_recipient.prize_vnd) for change, changed_recipient in case_changes
         ),
         signed_at=None if decision.is_on_paper else decision.signed_at,
@@ -298,7 +299,7 @@ def _summarise_change(change: Decision, recovered_vnd: int, *, is_partial: bool 
         decided_on=change.dated_on,
         signer_name=change.signer_name,
         recovered_vnd=recovered_vnd,
-        names=names,
+        recipient_names=names,
     )
 
 
@@ -311,7 +312,7 @@ def summarise_decision(queries: CaseQueries, decision: Decision) -> AwardGrant:
         is_signed_for_chairman=decision.capacity == "for_the_chairman",
         prize_vnd=decision.total_vnd if decision.kind is DecisionKind.GRANT else None,
         is_issued=decision.stage is DecisionStage.ISSUED,
-        changes=tuple(
+        later_decisions=tuple(
             _summarise_change(
                 change, change.total_vnd, is_partial=len(change.current_recipients) < len(decision.current_recipients)
             )

@@ -88,7 +88,7 @@ def _format_nomination_name(
     search_result = database.case_queries.find_case_titles_and_facts([chain], visibility).get(chain)
     if search_result is None:
         return ""
-    return wording.format_message(language, "named.nomination", name=search_result.title, **search_result.facts)
+    return wording.format_message(language, "named.nomination", name=search_result.title, **search_result.details)
 
 
 def _get_initiative_name(database: Database, facts: Mapping[str, str], visibility: Visibility) -> str:

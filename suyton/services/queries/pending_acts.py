@@ -18,11 +18,11 @@ class PendingAct:
     act: str
     role: str
     since: datetime
-    until: datetime | None
+    due_at: datetime | None
     """The deadline; None if there is none."""
-    people: tuple[str, ...]
+    party_names: tuple[str, ...]
     """The names of the units, bodies or people who have to act."""
-    source: Citation | None = None
+    deadline_citation: Citation | None = None
     """The clause behind the deadline; None if the deadline was set by hand."""
 
     @property
@@ -46,7 +46,9 @@ def group_pending_tasks(
     for group, clause in clauses_by_group.items():
         act, role, since, until = group
         people = tuple(dict.fromkeys(names_by_group[group]))
-        pending_acts.append(PendingAct(act=act, role=role, since=since, until=until, people=people, source=clause))
+        pending_acts.append(
+            PendingAct(act=act, role=role, since=since, due_at=until, party_names=people, deadline_citation=clause)
+        )
     return pending_acts
 
 

@@ -29,7 +29,7 @@ class AwardOpening:
     unit_id: str
     year: int
     kind: CommendationKind
-    awards: tuple[AwardRule, ...]
+    award_rules: tuple[AwardRule, ...]
     round: BlocRound | None = None
 
 
@@ -96,7 +96,9 @@ def list_awards_proposable_today(
             unit_kind = names.unit_histories.get_history(unit_id).kind
             awards = list_awards_open_to_unit_kind(unit_kind, rulebooks.of(round_), merit, in_bloc=True)
             awards = tuple(award for award in awards if can_unit_still_propose(round_, unit_id, award.id))
-            openings.append(AwardOpening(unit_id=unit_id, year=round_.year, kind=merit, awards=awards, round=round_))
+            openings.append(
+                AwardOpening(unit_id=unit_id, year=round_.year, kind=merit, award_rules=awards, round=round_)
+            )
 
     for unit_id in unit_ids:
         rules_in_force = rulebooks.in_force(queries.get_province_of_unit(unit_id).id)

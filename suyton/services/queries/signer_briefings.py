@@ -92,7 +92,7 @@ def load_briefings(
                 *list_correction_facts(recipient),
                 *sent_back_facts_by_decision_id[decision.id].get(recipient.nomination_id, ()),
             )
-            return RecipientBriefing(recipient, label, unusual=amendment_facts)
+            return RecipientBriefing(recipient, label, unusual_facts=amendment_facts)
 
         is_over_allowance = any(case.id in use.excess_ids for use in allowance_uses_by_case_id[case.id])
         sitting = get_sitting(case.sitting_id) if case.sitting_id else None
@@ -128,9 +128,9 @@ def load_briefings(
             recipient=recipient,
             label=label,
             votes=summary.votes,
-            unusual=unusual_facts,
+            unusual_facts=unusual_facts,
             needs_vote=summary.needs_vote,
-            results=summary.results,
+            achievement_text=summary.achievement_text,
         )
 
     briefings_by_decision_id = {}

@@ -15,12 +15,12 @@ def format_unusual_fact(wording: Wording, language: Language, fact: UnusualFact)
     """Say what is unusual, with its details, who was concerned, what they wrote, and the answer."""
     label = wording.get_label(language, "unusual", fact.kind)
     details = format_details(wording, language, fact)
-    if fact.text:
-        quotation = f"“{wording.translate_stored_reason(language, fact.text)}”"
-        details = f"{details}: {quotation}" if fact.by else f"{details} {quotation}"
-    if fact.answer:
+    if fact.statement:
+        quotation = f"“{wording.translate_stored_reason(language, fact.statement)}”"
+        details = f"{details}: {quotation}" if fact.party_name else f"{details} {quotation}"
+    if fact.standing_body_answer:
         answer_label = wording.format_message(language, "page.incident.answer")
-        details = f"{details} {answer_label}: “{wording.translate_stored_reason(language, fact.answer)}”"
+        details = f"{details} {answer_label}: “{wording.translate_stored_reason(language, fact.standing_body_answer)}”"
     return f"{label}: {details.strip()}" if details else f"{label}."
 
 
@@ -38,11 +38,11 @@ def format_details(wording: Wording, language: Language, fact: UnusualFact) -> s
         sentences.append(say("page.spelling.change", old_line=spelling.old_line, new_line=spelling.new_line))
     if change := fact.name_change:
         sentences.append(say("page.spelling.other_name", nominated=change.nominated, printed=change.printed))
-    if fact.unclear:
-        sentences.append(format_unclear_conditions(wording, language, fact.unclear) + ".")
+    if fact.unproven_pass:
+        sentences.append(format_unclear_conditions(wording, language, fact.unproven_pass) + ".")
 
     if fact.kind is IrregularityKind.SCORES_CORRECTED:
-        sentences.append(format_stored_scores(fact.by, partial(format_local_number, language=language)))
-    elif fact.by:
-        sentences.append(fact.by)
+        sentences.append(format_stored_scores(fact.party_name, partial(format_local_number, language=language)))
+    elif fact.party_name:
+        sentences.append(fact.party_name)
     return " ".join(sentences)

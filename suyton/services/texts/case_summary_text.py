@@ -28,9 +28,9 @@ def list_summary_lines(wording: Wording, language: Language, summary: CaseSummar
     """Yield (label, text) for each known part of a summary, except the nominee and award, which are its heading."""
     say = partial(wording.format_message, language)
     label = partial(wording.get_label, language)
-    if summary.merit:
-        yield say("field.merit"), summary.merit
-    if summary.results:
+    if summary.citation:
+        yield say("field.merit"), summary.citation
+    if summary.achievement_text:
         yield say("field.summary"), format_results(summary)
 
     approvals = [(label("voted_in", vote.body), format_vote(wording, language, vote)) for vote in summary.votes]
@@ -53,10 +53,10 @@ def list_summary_lines(wording: Wording, language: Language, summary: CaseSummar
 
 
 def list_warning_lines(wording: Wording, language: Language, summary: CaseSummary) -> Iterator[tuple[str, str]]:
-    if summary.unclear:
+    if summary.unproven_pass:
         heading = wording.format_message(language, "summary.unclear")
-        yield heading, format_unclear_conditions(wording, language, summary.unclear)
-    if summary.unmet:
+        yield heading, format_unclear_conditions(wording, language, summary.unproven_pass)
+    if summary.unmet_findings:
         heading = wording.get_label(language, "unusual", "conditions_unmet")
         yield heading, format_unmet_conditions(wording, language, summary)
 
@@ -85,11 +85,13 @@ def format_status(
 
 
 def format_unmet_conditions(wording: Wording, language: Language, summary: CaseSummary) -> str:
-    return " ".join(format_finding(wording, language, finding.code, dict(finding.facts)) for finding in summary.unmet)
+    return " ".join(
+        format_finding(wording, language, finding.code, dict(finding.facts)) for finding in summary.unmet_findings
+    )
 
 
 def format_results(summary: CaseSummary) -> str:
-    return shorten(summary.results, MAX_RESULTS_CHARS, placeholder=" …")
+    return shorten(summary.achievement_text, MAX_RESULTS_CHARS, placeholder=" …")
 
 
 def list_grant_lines(wording: Wording, language: Language, grant: AwardGrant) -> Iterator[tuple[str, str]]:
@@ -113,8 +115,8 @@ def list_grant_lines(wording: Wording, language: Language, grant: AwardGrant) ->
     if grant.prize_vnd is not None:
         yield say("summary.prize"), say("summary.money" if grant.prize_vnd else "summary.no_prize", vnd=grant.prize_vnd)
 
-    for change in grant.changes:
-        parts = [say("summary.only_for", names=change.names)] if change.names else []
+    for change in grant.later_decisions:
+        parts = [say("summary.only_for", names=change.recipient_names)] if change.recipient_names else []
         parts += [format_number(change), say("summary.signed_by", name=change.signer_name)]
         if change.recovered_vnd:
             parts.append(say("summary.to_recover", vnd=change.recovered_vnd))
@@ -136,7 +138,7 @@ def format_vote(wording: Wording, language: Language, vote: VoteResult) -> str:
     }
     count_texts = [say(f"summary.votes.{name}", count=count) for name, count in other_counts.items() if count]
 
-    parts = [", ".join((say("summary.yes", yes=vote.yes, of=vote.of), *count_texts))]
+    parts = [", ".join((say("summary.yes", yes=vote.yes, of=vote.base_voter_count), *count_texts))]
     if vote.counted_at:
         day = to_local_date(vote.counted_at)
         parts.append(say("summary.held_on_paper" if vote.is_from_paper else "summary.counted", day=day))

@@ -167,7 +167,7 @@ def test_a_receipt_comes_back_from_its_cookie():
     )
     decoded = receipt_from_cookie(receipt_to_cookie(receipt))
     assert decoded is not None
-    assert (decoded.tag, decoded.sequence, decoded.seal) == ("bloc:score:adopted", 7, "0a" * 6)
+    assert (decoded.tag, decoded.sequence, decoded.hash_prefix) == ("bloc:score:adopted", 7, "0a" * 6)
     assert decoded.chain == "round:r"
 
 

@@ -85,7 +85,7 @@ def test_the_front_page_asks_to_end_a_movement_only_when_its_time_is_up(app, mon
     task = Task("movement:m", "review_movement", Role.STANDING_OFFICER, "so-noi-vu", now, now + timedelta(days=days))
     monkeypatch.setattr(CaseQueries, "list_user_tasks", lambda *_: (task,))
     (role,) = list_demo_roles(app.state.container, ("so-noi-vu",), now)
-    assert role.acts == acts
+    assert role.awaited_acts == acts
 
 
 @pytest.mark.usefixtures("demonstration")

@@ -80,7 +80,7 @@ class EmailComposer:
         translate = partial(self._wording.format_message, preferences.language)
         get_label = partial(self._wording.get_task_label, preferences.language)
         # A task that still awaits an agency's answer is left out.
-        tasks = [todo.task for todo in queries.list_todos(person, now) if not todo.agencies]
+        tasks = [todo.task for todo in queries.list_todos(person, now) if not todo.awaited_agency_ids]
         tasks_due_soon = {task for task in tasks if task.until and task.until < now + DUE_SOON_WINDOW}
 
         if EmailTopic.DUE in topics:

@@ -46,9 +46,9 @@ class Bookmark:
 class Sidebar:
     """The per-user data in the sidebar of every page."""
 
-    links: tuple[Bookmark, ...]
+    bookmarks: tuple[Bookmark, ...]
     """In the order in which they were saved."""
-    unseen: int
+    unseen_count: int
     """The number of notices that arrived since the user last opened them."""
 
 

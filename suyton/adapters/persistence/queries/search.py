@@ -32,18 +32,18 @@ from suyton.domain.working_days import HANOI
 
 @dataclass(frozen=True)
 class SearchResult:
-    """A search result. ``facts`` are raw values that distinguish results with the same title."""
+    """A search result. ``details`` are raw values that distinguish results with the same title."""
 
-    noun: str
+    case_type: str
     """The type of what was found, such as ``unit`` or ``nomination``."""
     id: str
     title: str
-    facts: Mapping[str, Any] = field(default_factory=dict)
+    details: Mapping[str, Any] = field(default_factory=dict)
 
     @property
-    def subject(self) -> str:
+    def chain(self) -> str:
         """The result's audit chain name, ``type:id``."""
-        return f"{self.noun}:{self.id}"
+        return f"{self.case_type}:{self.id}"
 
 
 class Search(Queries):
@@ -123,7 +123,7 @@ class Search(Queries):
                         table.id.in_(ids_by_type[case_type]), *build_visibility_conditions(visibility, table)
                     )
                     results += map(to_result, session.scalars(query))
-        return {result.subject: result for result in results}
+        return {result.chain: result for result in results}
 
 
 MAX_NAMES = 500
@@ -165,7 +165,7 @@ def _find_by_former_number(session: Session, number: str, visibility: Visibility
 
 def _rank_search_result(result: SearchResult, folded_query: str) -> int:
     """Rank a result: 0 for an exact name, 1 for a prefix, 2 for a substring, otherwise 3."""
-    names = [fold_for_search(name) for name in (result.title, *map(str, result.facts.values()))]
+    names = [fold_for_search(name) for name in (result.title, *map(str, result.details.values()))]
     matches_by_rank = (
         folded_query in names,
         any(name.startswith(folded_query) for name in names),

@@ -34,7 +34,7 @@ from suyton.domain.task import Task
 class Todo:
     task: Task
     case: CaseIndexRow | None
-    agencies: tuple[str, ...] = ()
+    awaited_agency_ids: tuple[str, ...] = ()
     """The agencies that must give their opinion before the task can be done."""
     officer_id: str = ""
     """The officer who has the dossier, if the task is the standing body's."""
@@ -205,7 +205,7 @@ def _add_awaited_agencies(session: Session, todos: list[Todo]) -> Iterable[Todo]
             agency_ids_by_chain[chain] = (*agency_ids_by_chain.get(chain, ()), agency_id)
 
     return (
-        replace(todo, agencies=agency_ids_by_chain.get(todo.task.subject, ()))
+        replace(todo, awaited_agency_ids=agency_ids_by_chain.get(todo.task.subject, ()))
         if todo.task.act == NominationAct.PASS_APPRAISAL
         else todo
         for todo in todos

@@ -19,10 +19,10 @@ PEOPLE_PER_QUERY = 200
 
 @dataclass(frozen=True)
 class AwardCount:
-    """A nominee's newest record (``subject``), and the number of their awards."""
+    """A nominee's newest record (``record``), and the number of their awards."""
 
-    subject: Subject
-    awards: int
+    record: Subject
+    award_count: int
 
 
 @dataclass(frozen=True)
@@ -47,7 +47,7 @@ class MostHonouredQueries(Queries):
             subjects_and_max_counts = _count_stored_honours(session, filters).most_common()
             for start in range(0, len(subjects_and_max_counts), PEOPLE_PER_QUERY):
                 _, highest_possible_count = subjects_and_max_counts[start]
-                if len(top_counts) == limit and highest_possible_count <= top_counts[-1].awards:
+                if len(top_counts) == limit and highest_possible_count <= top_counts[-1].award_count:
                     break
 
                 subject_batch = [subject for subject, _ in subjects_and_max_counts[start : start + PEOPLE_PER_QUERY]]
@@ -58,7 +58,7 @@ class MostHonouredQueries(Queries):
                     honours = [honour for honour in record.honours if filters.matches(honour)]
                     if honours:
                         top_counts.append(AwardCount(subject, len(honours)))
-                top_counts.sort(key=lambda award_count: (-award_count.awards, award_count.subject.id))
+                top_counts.sort(key=lambda award_count: (-award_count.award_count, award_count.record.id))
                 del top_counts[limit:]
         return top_counts
 

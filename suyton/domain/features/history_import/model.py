@@ -127,7 +127,7 @@ class HistoryImport:
 class HistoryProgress:
     """An import, and what its batches have done so far."""
 
-    case: HistoryImport
+    history_import: HistoryImport
     next_batch: int
     """Starts at 0 again when the import is undone."""
     facts_added: int
@@ -136,7 +136,7 @@ class HistoryProgress:
 
     @property
     def is_running(self) -> bool:
-        return self.case.stage in RUNNING_STAGES
+        return self.history_import.stage in RUNNING_STAGES
 
 
 def apply_import_act(

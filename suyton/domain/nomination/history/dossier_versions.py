@@ -62,12 +62,12 @@ class DossierReturn:
 
 @dataclass(frozen=True)
 class DossierVersions:
-    current: tuple[DocumentReference, ...]
+    current_files: tuple[DocumentReference, ...]
     """The papers that are neither replaced nor removed."""
-    replaced: tuple[DocumentReference, ...]
+    replaced_files: tuple[DocumentReference, ...]
     """Newest first, after those that the unit removed."""
     last_return: DossierReturn | None
-    sent_by_unit: tuple[DocumentReference, ...]
+    files_sent_by_unit: tuple[DocumentReference, ...]
     """The current papers without those that the bloc or an office added."""
 
 
@@ -141,10 +141,10 @@ def sort_dossier_versions(case: Nomination, entries: Sequence[SealedEntry]) -> D
     replaced_papers = _select_papers(reversed(case.dossier), history.sent_ids - history.current_ids)
     former_papers = (*dict.fromkeys(removed_papers), *replaced_papers)
     return DossierVersions(
-        current=tuple(paper for paper in case.dossier if paper not in former_papers),
-        replaced=former_papers,
+        current_files=tuple(paper for paper in case.dossier if paper not in former_papers),
+        replaced_files=former_papers,
         last_return=history.last_return,
-        sent_by_unit=_select_papers(case.dossier, history.current_ids),
+        files_sent_by_unit=_select_papers(case.dossier, history.current_ids),
     )
 
 

@@ -43,13 +43,15 @@ class HistoryImportActs:
 
     def get_visible_progress(self, visibility: Visibility, import_id: str) -> HistoryProgress:
         progress = self.database.history_imports.get_progress(import_id)
-        check_visible(visibility.can_read_whole_province(progress.case.province_id), "history_import", import_id)
+        check_visible(
+            visibility.can_read_whole_province(progress.history_import.province_id), "history_import", import_id
+        )
         return progress
 
     def find_import_by_source(self, province_id: str, source: DocumentReference | str) -> HistoryImport | None:
         """Find the newest import of this file, or of these pasted cells, that was not undone."""
         file_hash = sha256(source.encode()).hexdigest() if isinstance(source, str) else source.sha256
-        cases = (progress.case for progress in self.database.history_imports.list_imports(province_id))
+        cases = (progress.history_import for progress in self.database.history_imports.list_imports(province_id))
         return next((case for case in cases if case.is_imported and case.file.sha256 == file_hash), None)
 
     def read_stored_batches(self, case: HistoryImport) -> list[bytes]:

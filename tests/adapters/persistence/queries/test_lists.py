@@ -91,8 +91,8 @@ def test_stages_and_facets_are_counted(database_with_returns):
     database_with_returns.cases.record_nomination(samples.build_proposal_step("new", 2024))
     now = add_to_now(days=1, hours=1)
     assert database_with_returns.case_queries.count_cases_by_stage(NominationFilter(), now) == {
-        NominationStage.RETURNED: StageCount(cases=5, late=1),
-        NominationStage.IN_BLOC: StageCount(cases=1, late=0),
+        NominationStage.RETURNED: StageCount(case_count=5, late_count=1),
+        NominationStage.IN_BLOC: StageCount(case_count=1, late_count=0),
     }
     assert database_with_returns.case_queries.count_cases_by_facet(NominationFilter(), Facet.AWARD) == {samples.FLAG: 6}
     worded = NominationFilter(year=2024, text="đơn vị")

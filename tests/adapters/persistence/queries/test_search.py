@@ -36,7 +36,7 @@ def sample_database(database: Database) -> Database:
 
 
 def search(database: Database, text: str, visibility: Visibility = EVERYTHING) -> list[str]:
-    return [hit.subject for hit in database.case_queries.search_everything(text, visibility)]
+    return [hit.chain for hit in database.case_queries.search_everything(text, visibility)]
 
 
 @pytest.mark.parametrize("typed", ["Hạnh", "hanh", "HẠNH thị", unicodedata.normalize("NFD", "Hạnh")])
