@@ -35,7 +35,10 @@ async def earlier_awards_imported_and_undone(office: Office) -> None:
     )
     await handle.result()
     progress = imports.get_progress(import_id)
-    assert (progress.history_import.stage, progress.facts_added) == ("history_imported", sum(len(row.facts) for row in rows))
+    assert (progress.history_import.stage, progress.facts_added) == (
+        "history_imported",
+        sum(len(row.facts) for row in rows),
+    )
 
     imports.start_undo(import_id, "Gửi nhầm", officer, "undo", now)
     handle = await office.start_workflow(HistoryUndoWorkflow.run, f"history_undo:{import_id}", HistoryBatch(import_id))

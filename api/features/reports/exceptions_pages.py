@@ -64,7 +64,7 @@ def show_exceptions(ctx: SignedIn, cursor: str = "") -> Response:
         years=sorted({filters.year, *range(ctx.today.year - EARLIER_YEARS_OFFERED, ctx.today.year + 1)}),
         date_range=date_range,
         counts_by_kind=exceptions.count_by_kind(),
-        rows=_build_rows(ctx, page.items),
+        exception_rows=_build_rows(ctx, page.items),
         next_page_url=ctx.build_url_with_params(cursor=page.next_cursor) if page.next_cursor else "",
     )
 

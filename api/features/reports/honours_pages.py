@@ -36,10 +36,10 @@ def list_honours_by_year(
     unhonoured_ids = set(filter(ctx.name_lookup.is_unit_active, ids_without_recent_award))
     return ctx.render_page(
         "features/reports/honours.html",
-        unhonoured=[
+        unhonoured_recipients=[
             subject_honours for subject_honours in page.items if subject_honours.record.subject_id in unhonoured_ids
         ],
-        honoured=[
+        honoured_recipients=[
             subject_honours for subject_honours in page.items if subject_honours.record.subject_id not in unhonoured_ids
         ],
         unhonoured_count=len(unhonoured_ids),

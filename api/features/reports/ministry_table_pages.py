@@ -123,8 +123,8 @@ def show_yearly_table(code: str, ctx: SignedIn) -> Response:
     return ctx.render_page(
         "features/reports/yearly_table.html",
         filled_table=_compute_yearly_table(ctx, code),
-        tables=load_yearly_report_layouts().values(),
+        table_layouts=load_yearly_report_layouts().values(),
         years=range(last_year - SELECTABLE_YEARS + 1, last_year + 1),
-        running_year=ctx.today.year + (ctx.today.month == DECEMBER),
+        current_reporting_year=ctx.today.year + (ctx.today.month == DECEMBER),
         get_reporting_period=get_reporting_period,
     )

@@ -92,7 +92,7 @@ def show_statistics(ctx: SignedIn) -> Response:
         award_columns=_build_year_columns(ctx, counts_by_year, filters.year),
         late_columns=[] if ctx.past_day else _build_late_month_columns(ctx, figures.late),
         worker_share_columns=_build_year_columns(ctx, worker_shares, filters.year, occupation="worker"),
-        legend=colours_by_award,
+        colours_and_counts_by_award=colours_by_award,
         grouped_by="unit" if filters.bloc_id or filters.unit_id else "bloc",
         honour_bars=_build_honour_bars(ctx, filters, figures.honoured, colours_by_award),
         waiting_bars=_build_waiting_time_bars(ctx, figures.open),

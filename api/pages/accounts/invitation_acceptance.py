@@ -22,7 +22,7 @@ router = APIRouter(route_class=SnapshotRoute)
 @router.get("/join/{code}")
 def show_invitation_form(code: str, ctx: AnyContext) -> Response:
     account = ctx.container.database.credentials.get_account_by_link(code, ctx.now)
-    return ctx.render_page("account/accept_invitation.html", account=account, code=code)
+    return ctx.render_page("account/accept_invitation.html", account=account, invitation_code=code)
 
 
 @router.post("/join/{code}")

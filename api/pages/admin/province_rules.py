@@ -89,7 +89,7 @@ def list_settable_rules(ctx: SignedIn) -> Response:
             (settable_rule.rule, provisions_by_path.get(build_rule_path(settable_rule.rule))) for settable_rule in group
         ]
         groups.append((group_name, rows))
-    return ctx.render_page("rules/settable_rules.html", groups=groups)
+    return ctx.render_page("rules/settable_rules.html", rule_groups=groups)
 
 
 @router.get("/own/allowance")

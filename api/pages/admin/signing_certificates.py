@@ -38,7 +38,7 @@ def list_certificates(ctx: SignedIn) -> Response:
 
     return ctx.render_page(
         "province/certificates.html",
-        bindings=sorted(bindings, key=lambda binding: (binding.unbound_at is not None, binding.bound_at)),
+        certificate_bindings=sorted(bindings, key=lambda binding: (binding.unbound_at is not None, binding.bound_at)),
         holder_names_by_id=holder_names_by_id,
         names_without_certificate=[
             name

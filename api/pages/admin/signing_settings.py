@@ -24,7 +24,7 @@ from api.pages.base.receipt_cookie import AnyReceipt
 from api.web.files import build_paper_or_page_response
 from api.web.route_classes import SnapshotRoute
 from suyton.domain.request import get_request_name
-from suyton.domain.units.document_settings import PrintShift, signature_picture_path
+from suyton.domain.units.document_settings import signature_picture_path
 from suyton.domain.units.province_requests.documents import ShiftPrint
 from suyton.domain.units.province_requests.signing import DropFile, EnterAuthority, FetchRevocations, UsePicture
 from suyton.domain.units.province_settings import OnProvinceSettings
@@ -121,8 +121,6 @@ def show_print_offsets(province_id: str, ctx: SignedIn) -> Response:
         "print",
         award_options=award_options,
         award_id=award_id,
-        shifts=office.shifts,
-        standard=PrintShift(),
         forms=[build_act_form(ctx, ShiftPrint, form_options)]
         if ShiftPrint.act in list_allowed_province_acts(ctx, province_id)
         else [],

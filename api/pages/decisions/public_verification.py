@@ -124,7 +124,6 @@ def _render_verification_page(
         is_published=paper_status is not None and is_paper_published(ctx.container.case_queries, paper_status),
         format_lookup_code=format_lookup_code,
         lookup_code=lookup_code,
-        unknown=is_unknown_code,
         file_name=file_name,
     )
     response.headers["X-Robots-Tag"] = "noindex"

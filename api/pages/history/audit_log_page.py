@@ -53,7 +53,7 @@ def show_audit_log(ctx: SignedIn, q: str = "", cursor: str = "") -> Response:
     if question := _read_question(params, q):
         search = resolve_search(ctx, question)
         if isinstance(search, DeclinedSearch):
-            return ctx.render_page("history_negated_search.html", question=question, search=search)
+            return ctx.render_page("history_negated_search.html", question=question, declined_search=search)
         return RedirectResponse(search.url, 303)
     if params.get("ask") in tuple(Topic):
         return _render_topic(ctx, Topic(params["ask"]))
@@ -84,11 +84,11 @@ def _render_audit_entries(ctx: PageContext, cursor: str) -> Response:
     folds_votes = not (filters.tag or filters.tags or filters.person_id or filters.person_name)
     return ctx.render_page(
         "history.html",
-        page=page,
-        rows=_group_votes_by_ballot(page.items) if folds_votes else [[entry] for entry in page.items],
-        who_acted=who_acted,
+        entries_page=page,
+        entry_groups=_group_votes_by_ballot(page.items) if folds_votes else [[entry] for entry in page.items],
+        action_summary=who_acted,
         case_answers=cases_answer,
-        params=params,
+        query_params=params,
         active_chips=tuple(list_active_chips(ctx)),
         suggested_chips=(*suggest_chips_for_unused_words(ctx), *suggest_exception_chips(ctx)),
         filter_chips=(*suggest_period_chips(ctx), *suggest_action_chips(ctx)),
@@ -118,7 +118,7 @@ def _render_topic(ctx: PageContext, topic: Topic) -> Response:
     log_status = None if is_ranking else load_log_status(ctx)
     return ctx.render_page(
         "history_topic.html",
-        refresh=REFRESH_SECONDS if log_status and log_status.is_checking else 0,
+        refresh_seconds=REFRESH_SECONDS if log_status and log_status.is_checking else 0,
         topic=topic,
         active_chips=tuple(list_active_chips(ctx)) if is_ranking else (),
         award_counts=list_most_honoured(ctx) if is_ranking else (),

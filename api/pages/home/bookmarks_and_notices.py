@@ -68,4 +68,6 @@ def list_notices(ctx: SignedIn, cursor: str = "", new_after: float | None = None
     titles_by_chain = {
         chain: titles.format_case_title(owner_chain) for chain, owner_chain in titled_owners_by_chain.items()
     }
-    return ctx.render_page("notices.html", notices=notices, titles_by_chain=titles_by_chain, new_after=new_after)
+    return ctx.render_page(
+        "notices.html", notices=notices, titles_by_chain=titles_by_chain, last_seen_timestamp=new_after
+    )

@@ -50,7 +50,7 @@ def _render_front_page(ctx: PageContext, error_text: str = "") -> Response:
     return ctx.render_page(
         "demo.html",
         demo_roles=list(list_demo_roles(ctx.container, _get_demonstration(ctx).logins, ctx.now)),
-        has_story=_get_demonstration(ctx).province_id == "bac-kan",
+        has_played_past_year=_get_demonstration(ctx).province_id == "bac-kan",
         step_names=STEPS,
         open_tour=next((tour for tour in tours if not tour.is_over), None),
         last_tour=next((tour for tour in reversed(tours) if tour.nomination and tour.is_over), None),
@@ -171,4 +171,4 @@ def show_tour_certificate(ctx: SignedIn) -> Response:
     )
     if not (case and may_print_certificates(ctx.get_visible_decision(case.decision_id), ctx.actor, ctx.now)):
         return RedirectResponse("/demo", 303)
-    return ctx.render_page("demo_certificate.html", case=case, next_tour=None if tours[-1].is_over else tours[-1])
+    return ctx.render_page("demo_certificate.html", nomination=case, next_tour=None if tours[-1].is_over else tours[-1])

@@ -45,7 +45,7 @@ def render_signing_home(ctx: PageContext) -> Response:
             decision.total_vnd for _, decision in decision_todos if decision.kind is DecisionKind.GRANT
         ),
         recipient_count=sum(len(decision.current_recipients) for _, decision in decision_todos),
-        headline_count=sum(todo.task.act == signing_todos[0].task.act for todo in signing_todos),
+        headline_task_count=sum(todo.task.act == signing_todos[0].task.act for todo in signing_todos),
         other_todos=[todo for todo in all_todos if not _is_signing_task(todo)],
         taskless_drafts=_list_taskless_paper_drafts(ctx, decisions_by_chain) if is_clerk else (),
         unconfirmed_number_message=find_unconfirmed_number_message(ctx.container.database, ctx.province_id)

@@ -70,7 +70,7 @@ def render_unit_home(ctx: PageContext) -> Response:
         case_counts_by_task_key=Counter({task_key: len(todos) for task_key, todos in todos_by_task_key.items()}),
         led_blocs=led_blocs,
         sittings=list_sittings_of_member(ctx),
-        drafts=_list_named_drafts(ctx),
+        named_drafts=_list_named_drafts(ctx),
         chains_off_ballot=chains_off_ballot,
         ids_in_review=find_ids_with_draft_in_review(ctx.container.case_queries, (case for case, _ in case_rows)),
         open_round_ids={round_.id for round_ in rounds},

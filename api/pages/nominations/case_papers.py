@@ -45,18 +45,18 @@ class CasePaper:
     """True for an earlier version or a template, which the page folds away and does not count."""
 
 
-def list_case_papers(case: NominationView, ctx: PageContext) -> Iterator[CasePaper]:
+def list_case_papers(view: NominationView, ctx: PageContext) -> Iterator[CasePaper]:
     """Yield the current papers, new ones and the achievement report first, then earlier versions and generated ones."""
-    nomination = case.nomination
-    papers_url = f"{case.url}/papers"
-    dossier = case.dossier
+    nomination = view.nomination
+    papers_url = f"{view.url}/papers"
+    dossier = view.dossier
     new_papers = dossier.last_return.new_papers if dossier.last_return else ()
     current_papers = sorted(
         dossier.current_files,
         key=lambda paper: (paper not in new_papers, paper.kind != DocumentKind.ACHIEVEMENT_REPORT),
     )
     for paper in (*current_papers, *dossier.replaced_files):
-        label = _format_upload_label(case, ctx, paper, is_new=paper in new_papers and not nomination.is_closed)
+        label = _format_upload_label(view, ctx, paper, is_new=paper in new_papers and not nomination.is_closed)
         key = paper.sha256[:12]
         file_url = build_paper_download_url(paper)
         build_preview = partial(_preview_uploaded_paper, ctx, paper)
@@ -89,20 +89,20 @@ def list_case_papers(case: NominationView, ctx: PageContext) -> Iterator[CasePap
         yield CasePaper(notice, label, file_url, partial(_preview_rendered_paper, ctx, render, file_url))
 
 
-def _format_upload_label(case: NominationView, ctx: PageContext, paper: DocumentReference, *, is_new: bool) -> str:
+def _format_upload_label(view: NominationView, ctx: PageContext, paper: DocumentReference, *, is_new: bool) -> str:
     """Label an upload by its kind of paper, adding “2/3” if it is one of several pages.
 
     The label also says if the upload is new or replaced. If several acts uploaded this kind of paper, it says
     whether the unit or the bloc sent this one.
     """
     label = ctx.get_short_paper_label(paper.kind)
-    dossier = case.dossier
+    dossier = view.dossier
     current_files_of_kind = [file for file in dossier.current_files if file.kind == paper.kind]
     if current_files_of_kind == [paper] and not is_new:
         return label
 
     upload_entry = next(
-        sealed_entry.entry for sealed_entry in case.audit_entries if paper in sealed_entry.entry.attachments
+        sealed_entry.entry for sealed_entry in view.audit_entries if paper in sealed_entry.entry.attachments
     )
     page_files = [
         file

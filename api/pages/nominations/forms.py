@@ -25,17 +25,17 @@ from suyton.domain.rules.policies import Unproven
 
 
 def _build_appraisal_form_options(
-    ctx: PageContext, case: NominationView, suggested_remarks: tuple[str, ...]
+    ctx: PageContext, view: NominationView, suggested_remarks: tuple[str, ...]
 ) -> FormOptions:
     """Build the appraisal form's options. If conditions are unproven, the remark is required and has no default."""
     file_fields = [FileField("appraisal", is_folded=True)]
-    if case.conditions.eligibility and case.conditions.eligibility.answer is Answer.NOT_ELIGIBLE:
+    if view.conditions.eligibility and view.conditions.eligibility.answer is Answer.NOT_ELIGIBLE:
         return FormOptions(file_fields=file_fields, intro_sentences=[ctx.say("page.eligibility.unmet")])
-    if case.conditions.eligibility is None or case.conditions.eligibility.answer is not Answer.CANNOT_TELL:
+    if view.conditions.eligibility is None or view.conditions.eligibility.answer is not Answer.CANNOT_TELL:
         return FormOptions(file_fields=file_fields, suggestions={"remark": suggested_remarks})
-    if not case.conditions.has_unproven_conditions:  # only a namesake leaves the verdict open
+    if not view.conditions.has_unproven_conditions:  # only a namesake leaves the verdict open
         return FormOptions(file_fields=file_fields, required={"remark": True})
-    if case.conditions.may_ticks_replace_remark or case.rulebook.unproven is not Unproven.NOTE:
+    if view.conditions.may_ticks_replace_remark or view.rulebook.unproven is not Unproven.NOTE:
         return FormOptions(file_fields=file_fields)
     return FormOptions(
         file_fields=file_fields, intro_sentences=[ctx.say("page.eligibility.open")], required={"remark": True}
@@ -43,21 +43,21 @@ def _build_appraisal_form_options(
 
 
 def build_act_form_options(
-    ctx: PageContext, case: NominationView, offered_requests: Collection[type[Request[Nomination]]]
+    ctx: PageContext, view: NominationView, offered_requests: Collection[type[Request[Nomination]]]
 ) -> FormOptionsByRequest:
     say = ctx.say
-    nomination = case.nomination
+    nomination = view.nomination
     money_due_vnd = nomination.recovery.money_left_vnd if nomination.recovery else None
-    required_paper_kinds = case.award_rule.papers(nomination.kind, nomination.ground_id)
+    required_paper_kinds = view.award_rule.papers(nomination.kind, nomination.ground_id)
 
     def list_reasons_if_offered(request_class: type[Request[Nomination]]) -> tuple[str, ...]:
         return list_recent_reasons(ctx, request_class) if request_class in offered_requests else ()
 
     return {
         nomination_requests.PassAppraisal: _build_appraisal_form_options(
-            ctx, case, list_reasons_if_offered(nomination_requests.PassAppraisal)
+            ctx, view, list_reasons_if_offered(nomination_requests.PassAppraisal)
         ),
-        nomination_requests.Resubmit: _build_resubmission_form_options(case, required_paper_kinds),
+        nomination_requests.Resubmit: _build_resubmission_form_options(view, required_paper_kinds),
         nomination_requests.RecordUnitDecision: FormOptions(
             file_fields=[FileField("award_decision")],
             intro_sentences=_list_move_warnings(ctx, nomination)
@@ -71,7 +71,7 @@ def build_act_form_options(
             free_text_fields=["to_bring"],
             intro_sentences=_list_return_warnings(ctx, nomination),
         ),
-        nomination_requests.CorrectSpelling: _build_spelling_form_options(ctx, case, offered_requests),
+        nomination_requests.CorrectSpelling: _build_spelling_form_options(ctx, view, offered_requests),
         nomination_requests.Refuse: FormOptions(required={"ground": True}, is_irreversible=True),
         nomination_requests.Complain: FormOptions(
             intro_sentences=[say("page.incident.answered_by", role=get_complaint_answerer_role(nomination))]
@@ -102,15 +102,15 @@ def _list_return_warnings(ctx: PageContext, nomination: Nomination) -> list[str]
     return warnings
 
 
-def _build_resubmission_form_options(case: NominationView, required_paper_kinds: Sequence[str]) -> FormOptions:
-    nomination = case.nomination
-    sent_paper_kinds = [paper.kind for paper in case.dossier.files_sent_by_unit]
+def _build_resubmission_form_options(view: NominationView, required_paper_kinds: Sequence[str]) -> FormOptions:
+    nomination = view.nomination
+    sent_paper_kinds = [paper.kind for paper in view.dossier.files_sent_by_unit]
     file_fields = []
     for paper_kind in dict.fromkeys((*nomination.to_bring, *required_paper_kinds, *sent_paper_kinds)):
         if paper_kind in nomination.to_bring:
             file_fields.append(FileField(paper_kind, is_required=True))
         else:
-            file_names = [paper.name for paper in case.dossier.current_files if paper.kind == paper_kind]
+            file_names = [paper.name for paper in view.dossier.current_files if paper.kind == paper_kind]
             file_fields.append(FileField(paper_kind, stored_file_name=", ".join(file_names)))
 
     particulars = nomination.particulars
@@ -130,11 +130,11 @@ def _build_resubmission_form_options(case: NominationView, required_paper_kinds:
 
 
 def _build_spelling_form_options(
-    ctx: PageContext, case: NominationView, offered_requests: Collection[type[Request[Nomination]]]
+    ctx: PageContext, view: NominationView, offered_requests: Collection[type[Request[Nomination]]]
 ) -> FormOptions:
-    nomination = case.nomination
+    nomination = view.nomination
     particulars = nomination.particulars
-    order_options = {"state_order": [(order, order) for order in case.award_rule.orders]}
+    order_options = {"state_order": [(order, order) for order in view.award_rule.orders]}
     order_default = {"state_order": particulars.state_order}
     if not nomination_requests.CorrectSpelling.may_reword(nomination):
         word_fields = ("name", "honorific", "post", "address", "printed_details")
@@ -154,14 +154,14 @@ def _build_spelling_form_options(
             "printed_details": particulars.printed_details,
         },
         hidden=hidden_fields,
-        intro_sentences=list(_introduce_spelling_form(ctx, case))
+        intro_sentences=list(_introduce_spelling_form(ctx, view))
         if nomination_requests.CorrectSpelling in offered_requests
         else [],
     )
 
 
-def _introduce_spelling_form(ctx: PageContext, case: NominationView) -> Iterator[str]:
-    nomination = case.nomination
+def _introduce_spelling_form(ctx: PageContext, view: NominationView) -> Iterator[str]:
+    nomination = view.nomination
     name_on_record = ctx.container.database.subject_records.current_names([nomination]).get(nomination.id)
     printed_case = replace(nomination, subject_name=name_on_record or nomination.subject_name)
     yield ctx.say("page.spelling.printed", line=printed_case.name_on_paper)
@@ -169,7 +169,7 @@ def _introduce_spelling_form(ctx: PageContext, case: NominationView) -> Iterator
         yield ctx.say("page.spelling.restore", name=nomination.subject_name)
 
     yield ctx.say("page.spelling.limits")
-    if other_uses := describe_other_uses(ctx, nomination, case.conditions.nominee_facts):
+    if other_uses := describe_other_uses(ctx, nomination, view.conditions.nominee_facts):
         yield ctx.say("page.spelling.shared_record", items=other_uses)
 
 

@@ -54,13 +54,13 @@ def list_nominations(ctx: SignedIn, cursor: str = "") -> Response:
         "nomination/list.html",
         prizes_by_case_id=queries.map_prizes(replace(filters, ids=case_ids)) if shows_prizes else {},
         total_prize_vnd=queries.sum_prizes(filters) if shows_prizes else 0,
-        page=case_rows,
+        nominations_page=case_rows,
         case_count=counts_by_award.get(filters.award_id, 0) if filters.award_id else sum(counts_by_award.values()),
         year_options=[(year, str(year)) for year in reversed(queries.get_visible_year_range(ctx.visibility))],
         active_filters=list(_list_active_filters(ctx, params)),
         stages=[stage for stage in NominationStage if stage is not NominationStage.NEW],
         order=order,
-        ticked=params.getlist("nomination_id"),
+        ticked_ids=params.getlist("nomination_id"),
         bulk_acts=() if ctx.past_day else list_allowed_bulk_acts(ctx),
     )
 

@@ -15,20 +15,20 @@ from suyton.domain.sitting.procedure import SittingStage
 from suyton.services.queries.pending_acts import PendingAct
 
 
-def build_progress_steps(case: NominationView, ctx: PageContext) -> Iterator[ProgressStep]:
+def build_progress_steps(view: NominationView, ctx: PageContext) -> Iterator[ProgressStep]:
     """Yield the steps to the case's end, with the date of a past one and the deadline of the current."""
-    nomination = case.nomination
+    nomination = view.nomination
     exit_times_by_station = map_station_exit_times(
-        nomination, (sealed_entry.entry for sealed_entry in case.audit_entries)
+        nomination, (sealed_entry.entry for sealed_entry in view.audit_entries)
     )
     if nomination.proposed_at:
         yield _make_done_step(ctx, "proposed", nomination.proposed_at)
 
-    for route_stop in case.stage_explanation.route:
+    for route_stop in view.stage_explanation.route:
         if route_stop.standing is StationStatus.DONE:
             yield _make_done_step(ctx, route_stop.station, exit_times_by_station.get(route_stop.station))
         elif route_stop.standing is StationStatus.HERE:
-            yield _make_current_step(case, ctx, route_stop.station)
+            yield _make_current_step(view, ctx, route_stop.station)
         elif route_stop.standing is StationStatus.ENDED_HERE:
             end_day = ctx.build_deadline_view(nomination.stage_since).day
             yield ProgressStep(ctx.get_label("step", route_stop.station), StepStatus.ENDED, end_day)
@@ -54,31 +54,31 @@ def _make_done_step(ctx: PageContext, step_code: str, done_at: datetime | None) 
     )
 
 
-def _make_current_step(case: NominationView, ctx: PageContext, station: Station) -> ProgressStep:
+def _make_current_step(view: NominationView, ctx: PageContext, station: Station) -> ProgressStep:
     label = ctx.get_label("step", station)
-    deadlines = [task.until for task in case.open_tasks if task.until and task.role != Role.AGENCY_OFFICER]
-    if case.nomination.is_held:
+    deadlines = [task.until for task in view.open_tasks if task.until and task.role != Role.AGENCY_OFFICER]
+    if view.nomination.is_held:
         return ProgressStep(label, StepStatus.NOW, ctx.say("page.nomination.held"))
-    if case.sitting and case.sitting.stage is SittingStage.CONVENED:
-        sitting_day = ctx.build_deadline_view(case.sitting.meets_at).day
+    if view.sitting and view.sitting.stage is SittingStage.CONVENED:
+        sitting_day = ctx.build_deadline_view(view.sitting.meets_at).day
         return ProgressStep(label, StepStatus.NOW, ctx.say("page.nomination.meets", day=sitting_day))
     due_at = min(deadlines, default=None)
-    if due_at is None or case.has_missed_ballot:
+    if due_at is None or view.has_missed_ballot:
         return ProgressStep(label, StepStatus.NOW)
     return ProgressStep(label, StepStatus.NOW, ctx.format_deadline(due_at), ctx.build_deadline_view(due_at).is_late)
 
 
-def describe_who_has_case(case: NominationView, ctx: PageContext, pending_acts: list[PendingAct]) -> str:
+def describe_who_has_case(view: NominationView, ctx: PageContext, pending_acts: list[PendingAct]) -> str:
     """Say who must act on the nomination and since when, or return "" if there is nobody to name."""
     person_names = [name for pending_act in pending_acts for name in pending_act.party_names]
-    if case.nomination.is_closed or case.has_missed_ballot or not person_names:
+    if view.nomination.is_closed or view.has_missed_ballot or not person_names:
         return ""
 
     since_day = ctx.format_day_or_today(min(pending_act.since for pending_act in pending_acts))
-    if case.user_tasks and all(task.case_type == "round" for task in case.user_tasks):
+    if view.user_tasks and all(task.case_type == "round" for task in view.user_tasks):
         return ""  # the unit owes the round its score or vote, but the bloc has the case
-    if case.user_tasks:
-        officer = case.casework.officer if all(task.role is Role.STANDING_OFFICER for task in case.user_tasks) else None
+    if view.user_tasks:
+        officer = view.casework.officer if all(task.role is Role.STANDING_OFFICER for task in view.user_tasks) else None
         if officer and ctx.actor.account_id not in {officer.account_id, *officer.substitute_ids}:
             return ctx.say("page.held_by", who=ctx.name_lookup.names_by_account_id[officer.account_id], day=since_day)
         return ctx.say("page.nomination.with_you", day=since_day)

@@ -170,8 +170,8 @@ def show_what_if_check(ctx: SignedIn) -> Response:
         ctx.redisplayed_form = _build_what_if_refusal(ctx, ctx.format_domain_error(error), get_http_status(error))
     return ctx.render_page(
         "subject_record/what_if.html",
-        params=params,
-        check=check,
+        query_params=params,
+        what_if_check=check,
         commendation_kinds=list(CommendationKind),
         subject_kinds=list(SubjectKind),
         rating_levels=list(RatingLevel),
@@ -179,7 +179,7 @@ def show_what_if_check(ctx: SignedIn) -> Response:
         record_options=_list_subject_options(ctx, params.get("subject_id", "")),
         parse_fact_code=parse_needed_fact_code,
         format_used_fact=partial(translate_fact_used_by_rule, ctx.container.wording, ctx.language),
-        year=params.get("year") or str(ctx.year),
+        year_text=params.get("year") or str(ctx.year),
     )
 
 

@@ -23,7 +23,7 @@ def show_cross_check_assignments(round_id: str, ctx: SignedIn) -> Response:
     return ctx.render_page(
         "round/cross_check_assignment.html",
         **header_context,
-        checks=suggest_cross_checkers(round_),
+        cross_checks=suggest_cross_checkers(round_),
         may_assign=RoundAct.ASSIGN_CHECKS in header_context["acts"],
     )
 

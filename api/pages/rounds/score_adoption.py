@@ -217,7 +217,11 @@ def _render_projector_view(ctx: PageContext, round_: BlocRound, grid: ScoreGrid)
             tuple(replace(row, cells=tuple(map(show_typed, row.cells))) for row in grid.rows),
         )
     return ctx.render_page(
-        "round/projector.html", round=round_, grid=grid, is_draft=draft is not None, refresh=PROJECTOR_REFRESH_SECONDS
+        "round/projector.html",
+        round=round_,
+        grid=grid,
+        is_draft=draft is not None,
+        refresh_seconds=PROJECTOR_REFRESH_SECONDS,
     )
 
 

@@ -176,9 +176,9 @@ def render_score_table_editor(
         "round/score_table.html",
         **header_context,
         table=round_.table,
-        last_table=last_table,
-        rows=[*rows, TypedCriterion()],
-        total=total,
+        latest_table=last_table,
+        typed_criteria=[*rows, TypedCriterion()],
+        maximum_points_sum=total,
         usual_scale=_get_usual_scale(ctx, round_),
         scale_to_confirm=scale_to_confirm,
         is_scale_confirmed=scale_to_confirm

@@ -45,14 +45,14 @@ def show_written_opinion_form(sitting_id: str, ctx: SignedIn, member: str = "") 
     return ctx.render_page(
         "sitting/opinion.html",
         sitting=sitting,
-        member=sitting.seat_of(member),
+        member_seat=sitting.seat_of(member),
         replaces_scanned_opinion=has_scanned_opinion and not member,
         sections=sections,
         item_groups=group_consecutive_items(sections, sitting.numbers),
         profiles_by_id=load_candidate_profiles(ctx, slate),
         item_numbers_by_id=sitting.numbers,
         choices=list(Choice),
-        may_need_fewer=bool(slate) and may_need_fewer_votes(ctx, sitting),
+        may_need_fewer_votes=bool(slate) and may_need_fewer_votes(ctx, sitting),
     )
 
 

@@ -47,7 +47,10 @@ def send_again(registrar, unit_id, *dossiers):
 
 def list_versions(registrar, case, files):
     versions = sort_dossier_versions(case, registrar.database.case_queries.list_chain_entries(case.chain))
-    return [[name for name, file in files.items() if file in some] for some in (versions.current_files, versions.replaced_files)]
+    return [
+        [name for name, file in files.items() if file in some]
+        for some in (versions.current_files, versions.replaced_files)
+    ]
 
 
 async def test_the_case_opens_on_the_new_report_and_counts_no_earlier_version(visitor, populated, files):
