@@ -47,7 +47,7 @@ def test_a_movement_is_the_ground_only_if_it_was_asked_for():
 
 def test_no_award_is_cut_off_and_those_that_need_a_past_are_remote():
     fits = suggest(build_record())
-    assert (fits[CERTIFICATE].is_remote, fits[FIGHTER].is_remote) == (False, True)
+    assert (fits[CERTIFICATE].is_unlikely, fits[FIGHTER].is_unlikely) == (False, True)
 
 
 def test_a_hamlets_title_suits_only_a_nominee_within_a_commune():

@@ -57,7 +57,7 @@ class OpenSession:
 
     opened_at: datetime
     used_at: datetime
-    is_current: bool
+    is_this: bool
     """Whether it is the session that asks for the list."""
 
 

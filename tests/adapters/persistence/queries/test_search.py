@@ -57,7 +57,10 @@ def test_each_kind_is_found_by_what_people_call_it(sample_database):
 
 def test_a_unit_is_found_by_its_old_name_and_says_so(sample_database):
     unit = sample_database.case_queries.search_everything("ban dân", EVERYTHING)[0]
-    assert (unit.noun, unit.title) == ("unit", "Sở Dân tộc và Tôn giáo")  # Department of Ethnic and Religious Affairs
+    assert (unit.case_type, unit.title) == (
+        "unit",
+        "Sở Dân tộc và Tôn giáo",
+    )  # Department of Ethnic and Religious Affairs
     assert unit.facts == {"before": "Ban Dân tộc"}
     assert sample_database.case_queries.search_everything("tôn giáo", EVERYTHING)[0].facts == {}  # religion
 

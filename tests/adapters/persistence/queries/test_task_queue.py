@@ -60,12 +60,12 @@ def test_a_queue_is_narrowed_sorted_and_paged(database_with_tasks):
 
 def test_a_task_says_whose_opinion_its_case_waits_for(database_with_tasks):
     first, *_, last = database_with_tasks.case_queries.list_todos(STANDING_OFFICER, NOW)
-    assert (first.agencies, last.agencies) == ((), ("so-thue",))
+    assert (first.awaited_agency_ids, last.awaited_agency_ids) == ((), ("so-thue",))
     (agency_task,) = database_with_tasks.case_queries.list_todos(
         build_actor_with_roles("x", (Role.AGENCY_OFFICER, "so-thue")), NOW
     )
     assert (agency_task.task.act, agency_task.award_id) == ("answer_consultation", FLAG)
-    assert agency_task.agencies == ()
+    assert agency_task.awaited_agency_ids == ()
 
 
 def test_parts_of_a_queue_are_counted(database_with_tasks):
