@@ -28,13 +28,13 @@ def list_urls(items):
 
 @pytest.mark.parametrize("role", Role)
 def test_a_role_has_two_to_six_entries(role):
-    assert 2 <= len(build_for(role).work) <= 6
+    assert 2 <= len(build_for(role).work_items) <= 6
 
 
 def test_surplus_entries_of_a_second_role_go_under_look_up():
     menu = build_for(Role.STANDING_OFFICER, Role.ADMINISTRATOR)
-    assert list_urls(menu.work) == list_urls(build_for(Role.STANDING_OFFICER).work)
-    assert "/people" in list_urls(menu.look_up)
+    assert list_urls(menu.work_items) == list_urls(build_for(Role.STANDING_OFFICER).work_items)
+    assert "/people" in list_urls(menu.reference_items)
 
 
 @pytest.mark.parametrize(
