@@ -41,6 +41,7 @@ class ExceptionRow:
     author: str
     details: tuple[str, ...]
     undone_text: str
+    """Who undid it; empty if nobody did."""
 
 
 @router.get("/exceptions")

@@ -45,7 +45,7 @@ class CandidateResult:
     voter_count: int
     """The size of the electorate, which is the full length of the bar."""
     written_yes_count: int = 0
-    """How many of the yes votes were written opinions of absent members."""
+    """The yes votes that absent members sent in writing."""
 
     @property
     def yes_votes_on_ballot_papers(self) -> int:

@@ -17,7 +17,7 @@ _ADMINISTRATOR = frozenset({Role.ADMINISTRATOR})
 
 @dataclass(frozen=True)
 class MenuItem:
-    """A menu entry or a tab of one; `label_key` is a wording key and `icon` the name of an icon."""
+    """A menu entry or a tab of one."""
 
     url: str
     label_key: str
@@ -108,7 +108,6 @@ _WORK_ENTRIES_BY_ROLE: Mapping[Role, tuple[MenuItem, ...]] = {
 @dataclass(frozen=True)
 class Menu:
     work_items: tuple[MenuItem, ...]
-    """The entries for the user's daily work."""
     reference_items: tuple[MenuItem, ...]
     """The reference pages, which are folded away."""
 

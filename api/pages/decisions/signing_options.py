@@ -21,7 +21,6 @@ class SigningOptions:
     print_url: str
     """The URL of the draft to print for signing; empty if it cannot be signed on paper."""
     amends_unchangeable_award: bool = False
-    """Whether it is a draft that changes an award that can no longer be changed."""
 
     @property
     def can_sign_digitally(self) -> bool:

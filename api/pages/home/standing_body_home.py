@@ -226,6 +226,7 @@ class CasePreview:
     deadline_source: str
     """The legal clause behind the deadline; empty if a person set the deadline."""
     case: Nomination | None = None
+    """None unless the task is on a nomination."""
     rank: int = 0
     score: Decimal | None = None
     """The unit's rank and score in its bloc."""

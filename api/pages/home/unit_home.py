@@ -100,7 +100,7 @@ def _list_cases_of_units(ctx: PageContext, filters: NominationFilter, limit: int
 def _group_todos_to_show(
     ctx: PageContext, led_blocs: LedBlocs, chains_off_ballot: set[str]
 ) -> dict[object, tuple[Todo, ...]]:
-    """Group the user's tasks by `Task.piece`, the key of one piece of work. `Task.subject` is the case's chain."""
+    """Group the user's tasks by `Task.work_key`. `Task.subject` is the case's chain."""
     next_step_keys = {(step.chain or round_.chain, step.act) for round_, step in led_blocs.next_steps if step}
     todos = []
     for todo in list_user_todos(ctx):
@@ -109,7 +109,7 @@ def _group_todos_to_show(
         if todo.task.subject in chains_off_ballot:
             continue  # mending a dossier no longer helps once the bloc votes without it
         todos.append(todo)
-    return group_by(todos, lambda todo: todo.task.piece)
+    return group_by(todos, lambda todo: todo.task.work_key)
 
 
 def _list_named_drafts(ctx: PageContext) -> list[tuple[FormDraft, str]]:

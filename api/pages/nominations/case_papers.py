@@ -38,7 +38,7 @@ class CasePaper:
     download_url: str
     build_preview: Callable[[], PaperPreview]
     size_bytes: int = 0
-    """In bytes; 0 for a generated paper."""
+    """0 for a generated paper."""
     word_url: str = ""
     """The URL of an editable Word draft."""
     is_folded: bool = False

@@ -42,6 +42,7 @@ class BodyVote:
     totals: VoteTotals | None = None
     """None until the votes are counted."""
     paper_counts: PaperCounts = ()
+    """The counts that were entered from the minutes of a vote on paper."""
 
     @property
     def paper_count(self) -> PaperCount | None:

@@ -85,7 +85,6 @@ class UnusualFact:
     statement: str = ""
     """What they wrote."""
     standing_body_answer: str = ""
-    """How the standing body answered or concluded."""
     findings: tuple[Finding, ...] = ()
     """What speaks against the award on the nominee's records, or on a namesake's."""
     violation: Violation | None = None
@@ -104,7 +103,7 @@ class RecipientBriefing:
     votes: tuple[VoteResult, ...] = ()
     """Those of the case's summary."""
     unusual_facts: tuple[UnusualFact, ...] = ()
-    """The unusual facts, the gravest first."""
+    """The gravest first."""
     needs_vote: bool = True
     achievement_text: str = ""
     """The achievement in the unit's own words."""

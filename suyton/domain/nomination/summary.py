@@ -124,7 +124,6 @@ class CaseSummary:
     year: int
     is_school_year: bool
     citation: str
-    """The citation for the certificate."""
     achievement_text: str
     """The achievement in the unit's own words."""
     votes: tuple[VoteResult, ...]

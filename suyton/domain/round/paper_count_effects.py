@@ -34,7 +34,7 @@ class RowEffect:
     nomination: Nomination | None
     """None if the unit has sent no dossier."""
     tally_line: TallyLine | None
-    """The candidate's tally. None if the count does not list it, or its unit lacks the lead that the award requires."""
+    """None if the count does not list the candidate, or its unit lacks the lead that the award requires."""
     replaced_tally_line: TallyLine | None
     """The candidate's tally in the count that this one replaces; None if it had none."""
 

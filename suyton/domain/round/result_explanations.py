@@ -37,7 +37,6 @@ class ExplainedResult:
     """A candidate's latest count, and the cause of its result."""
 
     tally_line: TallyLine
-    """The candidate's tally."""
     cause: ResultCause
 
     @property

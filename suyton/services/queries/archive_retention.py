@@ -64,7 +64,6 @@ def list_awaiting_handover(
 @dataclass(frozen=True)
 class HandoverStatus:
     due_on: date
-    """The deadline for the handover."""
     handover: Handover | None
     """The handover in which the archive took the dossier; None if that is still to come."""
 

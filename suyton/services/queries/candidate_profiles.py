@@ -25,7 +25,6 @@ class CandidateProfile:
     """A person's unit, or a unit's bloc."""
 
     state_order_name: str = ""
-    """The name of the State order that is requested."""
     bloc_name: str = ""
     score: Decimal | None = None
     """The score adopted by the bloc; only units have one."""
@@ -96,6 +95,7 @@ class CandidateExit:
     """The manner in which it left, such as a withdrawal."""
     at: datetime
     is_displaced: bool = False
+    """Whether it left because its unit no longer leads the bloc."""
 
 
 def find_removed_candidates(queries: CaseQueries, round_or_sitting_chain: str) -> dict[str, CandidateExit]:

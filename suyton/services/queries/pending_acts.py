@@ -19,7 +19,6 @@ class PendingAct:
     role: str
     since: datetime
     due_at: datetime | None
-    """The deadline; None if there is none."""
     party_names: tuple[str, ...]
     """The names of the units, bodies or people who have to act."""
     deadline_citation: Citation | None = None

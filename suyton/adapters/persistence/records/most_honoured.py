@@ -19,7 +19,7 @@ PEOPLE_PER_QUERY = 200
 
 @dataclass(frozen=True)
 class AwardCount:
-    """A nominee's newest record (``record``), and the number of their awards."""
+    """A nominee's newest record, and the number of their awards."""
 
     record: Subject
     award_count: int

@@ -61,7 +61,7 @@ def test_a_unit_is_found_by_its_old_name_and_says_so(sample_database):
         "unit",
         "Sở Dân tộc và Tôn giáo",
     )  # Department of Ethnic and Religious Affairs
-    assert unit.facts == {"before": "Ban Dân tộc"}
+    assert unit.details == {"before": "Ban Dân tộc"}
     assert sample_database.case_queries.search_everything("tôn giáo", EVERYTHING)[0].facts == {}  # religion
 
 
