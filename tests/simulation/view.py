@@ -136,7 +136,7 @@ class View:
             "province": lambda: [PROVINCE],
             "bloc": lambda: [BLOC],
             "unit": lambda: set(database.case_queries.list_administered_units(PROVINCE)) - {OUTSIDER},
-            "ballot": lambda: {t.chain[7:] for t in self.tasks if t.chain[:7] == "ballot:"},
+            "ballot": lambda: {t.subject[7:] for t in self.tasks if t.subject[:7] == "ballot:"},
             "assignment": lambda: [
                 assignment.id for assignment in database.accounts.list_signing_assignments(PROVINCE)
             ],

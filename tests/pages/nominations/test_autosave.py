@@ -175,7 +175,7 @@ async def test_a_draft_that_an_earlier_release_saved_without_an_id_is_restored(v
     form = (await open_as(visitor, UNIT, FORM)).form("propose")
     earlier = {"draft_id": "", "draft_loaded": "", "draft_revision": ""}
     await submit_form(visitor, form, earlier | {"subject_name": "Khoa Nhi", "review": "keep"})
-    form = (await open_page(visitor, list_drafts()[0].place)).form("propose")
+    form = (await open_page(visitor, list_drafts()[0].page_url)).form("propose")
     assert form.value("subject_name") == "Khoa Nhi"
     assert (await submit_form(visitor, form, {"review": "keep"})).status_code == 303
 
