@@ -44,15 +44,16 @@ class WaitShown:
     waits_for: str | None = None
     """The round, sitting or decision that had the nomination, as `type:id`. Its own waits say who held it there."""
     since: datetime
+    """When the task could first be done."""
     ended_at: datetime | None = None
     """Null while the wait goes on."""
     paper_date: date | None = None
-    """The date of the signed paper whose entry ended the wait. `working_days` and `late` count until that day."""
+    """The date of a signed paper that was entered later. `working_days` and `late` count until that day."""
     due_at: datetime | None = None
     working_days: int
     """The working days after the day of `since`, up to and including the last day, or today."""
     late: bool | None = None
-    """Whether the deadline passed before the wait ended; null without a deadline."""
+    """Whether the deadline passed before the wait ended; null without one, or if an earlier holder had missed it."""
     ended_with: str | None = None
     """The event type of the act that ended the wait. That may be another act than the task's, such as a return."""
     ended_by: str | None = None
@@ -88,7 +89,7 @@ class WaitLists:
         if isinstance(case, Nomination):
             waiting_case = WaitingCase(case.chain, case.province_id, case.unit_id, case.round_id)
             waits += self._list_waits_of_related_cases(case, waits, until)
-            waits.sort(key=lambda wait: wait.start.at)
+            waits.sort(key=lambda wait: wait.since)
         return self._show_waits([(waiting_case, wait) for wait in waits], min(self.now, until or self.now))
 
     def _list_waits_of_related_cases(
@@ -117,7 +118,7 @@ class WaitLists:
 
         shown_waits = []
         for case, wait in cases_and_waits:
-            if wait.task and not self._may_know(case, wait.task):
+            if (wait.ready_at and now < wait.ready_at) or (wait.task and not self._may_know(case, wait.task)):
                 continue
             ender_id, ender_name = self._name_ender(case, wait.end, causes)
             task = wait.task
@@ -130,12 +131,12 @@ class WaitLists:
                     scope_id=task.scope_id if task else None,
                     account_id=task.account_id if task else None,
                     waits_for=self._find_visible_awaited_chain(case, wait),
-                    since=wait.start.at,
+                    since=wait.since,
                     ended_at=wait.end.at if wait.end else None,
                     paper_date=wait.paper_date,
                     due_at=wait.due_at,
                     working_days=wait.count_working_days(now, get_rulebook(case.province_id)),
-                    late=wait.is_late(now),
+                    late=None if wait.inherits_delay else wait.is_late(now),
                     ended_with=wait.end.tag if wait.end else None,
                     ended_by=ender_id or None,
                     ended_by_name=ender_name or None,

@@ -1,9 +1,10 @@
 """Explains a nomination's status: whom it waits for, by when, and under which clause."""
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from datetime import datetime
 
 from api.services.papers.dependencies import PaperSources
+from api.services.visibility import may_read_unit_data
 from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.adapters.persistence.queries.nomination_queries import CaseIndexRow
 from suyton.adapters.persistence.queries.visibility import Visibility
@@ -25,6 +26,7 @@ from suyton.domain.rules.award_rules import Citation
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.sitting.state import Sitting
 from suyton.domain.task import Task
+from suyton.domain.waits.recorded_tasks import may_see_task
 from suyton.ports import Rulebooks
 
 
@@ -77,7 +79,7 @@ def list_nomination_and_parent_tasks(
     queries: CaseQueries, nomination: Nomination, visibility: Visibility
 ) -> tuple[Task, ...]:
     """List the visible tasks of a nomination and of its round, sitting or decision."""
-    nomination_tasks = queries.list_case_tasks(nomination.chain)
+    nomination_tasks = _keep_visible_tasks(queries.list_case_tasks(nomination.chain), nomination, visibility)
     parent_chain = _find_awaited_chain_if_visible(nomination, visibility)
     case_type, case_id = parse_chain(parent_chain)
     if case_type in {"round", "sitting"}:
@@ -87,7 +89,7 @@ def list_nomination_and_parent_tasks(
 
 
 def map_nomination_and_parent_tasks(
-    queries: CaseQueries, nominations: Iterable[Nomination], visibility: Visibility
+    queries: CaseQueries, nominations: Sequence[Nomination], visibility: Visibility
 ) -> dict[str, tuple[Task, ...]]:
     """Map each nomination's chain to its current `list_nomination_and_parent_tasks`, in three queries."""
     parent_chain_by_chain = {case.chain: _find_awaited_chain_if_visible(case, visibility) for case in nominations}
@@ -103,14 +105,22 @@ def map_nomination_and_parent_tasks(
     tasks_by_chain = queries.map_tasks_by_case(
         {*parent_chain_by_chain, *parent_chain_by_chain.values(), *ballot_chain_by_meeting_chain.values()}
     )
-    return {
-        chain: (
-            *tasks_by_chain[chain],
+    visible_tasks_by_chain = {}
+    for case in nominations:
+        parent_chain = parent_chain_by_chain[case.chain]
+        visible_tasks_by_chain[case.chain] = (
+            *_keep_visible_tasks(tasks_by_chain[case.chain], case, visibility),
             *tasks_by_chain[parent_chain],
             *tasks_by_chain.get(ballot_chain_by_meeting_chain.get(parent_chain, ""), ()),
         )
-        for chain, parent_chain in parent_chain_by_chain.items()
-    }
+    return visible_tasks_by_chain
+
+
+def _keep_visible_tasks(tasks: Iterable[Task], nomination: Nomination, visibility: Visibility) -> tuple[Task, ...]:
+    may_read_unit = may_read_unit_data(visibility, nomination.unit_id)
+    return tuple(
+        task for task in tasks if may_see_task(task, may_read_unit=may_read_unit, agency_ids=visibility.agency_ids)
+    )
 
 
 def _find_awaited_chain_if_visible(nomination: Nomination, visibility: Visibility) -> str:

@@ -6,16 +6,14 @@ undos and extensions need no code here, because each changes the task or its dea
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
-from datetime import date, datetime
+from datetime import UTC, date, datetime, time
 from enum import StrEnum
 from typing import NamedTuple
 
-from suyton.domain.audit import Entry, SignatureStatus
+from suyton.domain.audit import Entry
 from suyton.domain.ballot.ballot import BallotStage
-from suyton.domain.ballot.paper_count import PAPER_COUNT_FACT
 from suyton.domain.case_references import get_ballot_owner_chain
-from suyton.domain.decision.procedure import ISSUED_ON_PAPER, STAGES_BEFORE_ISSUE
-from suyton.domain.decision.recorded_signatures import find_last_signature_correction, read_recorded_signature
+from suyton.domain.decision.procedure import STAGES_BEFORE_ISSUE
 from suyton.domain.nomination.history.entry_causes import find_causing_chain_id
 from suyton.domain.nomination.procedure import CLOSED_STAGES, NominationStage
 from suyton.domain.roles_and_permissions import Role
@@ -23,8 +21,9 @@ from suyton.domain.round.procedure import RoundStage
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.task import TaskAct
+from suyton.domain.waits.paper_dates import map_paper_dates
 from suyton.domain.waits.recorded_tasks import AWAITS_FACT, RecordedTask, parse_tasks
-from suyton.domain.working_days import count_working_days, end_of_day, to_local_date
+from suyton.domain.working_days import HANOI, count_working_days, end_of_day, to_local_date
 
 DeadlinesByDay = Mapping[date, datetime | None]
 """A case's earliest deadline at the end of each day on which it changed."""
@@ -61,9 +60,17 @@ class Wait:
     start: Entry
     end: Entry | None = None
     paper_date: date | None = None
-    """The date of the signed paper whose entry ended the wait."""
+    """The date of a signed paper, entered at the wait's end or later, which shows that the case had moved on."""
     list_chain: str | None = None
     """The round, sitting or decision whose act brought the nomination to its stage."""
+    ready_at: datetime | None = None
+    """When a task that cannot be done at once became possible."""
+    inherits_delay: bool = False
+    """Whether the holder took the task over after somebody else had missed its deadline."""
+
+    @property
+    def since(self) -> datetime:
+        return max(self.start.at, self.ready_at or self.start.at)
 
     @property
     def stage(self) -> str:
@@ -77,14 +84,14 @@ class Wait:
         """Return whether the deadline passed during this wait; None without a known deadline."""
         if self.due_at is None:
             return None
-        if self.end and self.start.case_type == "ballot":  # the deadline itself ends a vote
+        if self.start.case_type == "ballot":  # the deadline itself ends a vote
             return False
         return is_after_deadline(self.due_at, self.end.at if self.end else now, self.paper_date)
 
     def count_working_days(self, now: datetime, rulebook: Rulebook) -> int:
         ended_at = self.end.at if self.end else now
         done_at = end_of_day(self.paper_date) if self.paper_date else ended_at
-        return count_working_days(self.start.at, done_at, rulebook)
+        return count_working_days(self.since, done_at, rulebook)
 
     def overlaps(self, other: "Wait") -> bool:
         has_begun = other.end is None or self.start.at <= other.end.at
@@ -96,16 +103,6 @@ def is_after_deadline(due_at: datetime, at: datetime, paper_date: date | None) -
     """Return whether an act at ``at`` is late. If it enters a signed paper, the paper's date counts."""
     is_signed_in_time = paper_date is not None and paper_date <= to_local_date(due_at)
     return due_at < at and not is_signed_in_time
-
-
-def find_paper_date(entry: Entry, case_entries: Sequence[Entry]) -> date | None:
-    """Find the date of the signed decision or the minutes that an entry enters, as it was last corrected."""
-    if entry.tag.endswith(":paper_count:entered") and PAPER_COUNT_FACT in entry.facts:
-        return to_local_date(datetime.fromisoformat(entry.facts[PAPER_COUNT_FACT]))
-    if entry.tag != ISSUED_ON_PAPER:
-        return None
-    signature = read_recorded_signature(find_last_signature_correction(entry, case_entries), case_entries)
-    return None if signature.status is SignatureStatus.ANNULLED else signature.dated_on
 
 
 class _Awaited(NamedTuple):
@@ -126,21 +123,33 @@ def list_waits(entries: Sequence[Entry], deadlines_by_day: DeadlinesByDay) -> li
     waits: list[Wait] = []
     open_positions: dict[_Awaited, int] = {}
     list_chain = None
+    later_paper_dates = map_paper_dates(entry for entry in entries if AWAITS_FACT in entry.facts)
     for entry, awaited_after in _list_changes(entries, deadlines_by_day):
         if entry.stage_to != entry.stage_from:
             list_chain = find_causing_chain_id(entry) or None
+        paper_date = _take_earliest_paper_date(entry, later_paper_dates)
 
         for awaited in open_positions.keys() - awaited_after:
             position = open_positions.pop(awaited)
-            waits[position] = _end_wait(waits[position], entry, awaited_after, entries)
+            waits[position] = _end_wait(waits[position], entry, awaited_after, paper_date)
         for awaited in awaited_after:
             if awaited not in open_positions:
                 open_positions[awaited] = len(waits)
-                waits.append(Wait(awaited.task, awaited.due_at, awaited.source, entry, list_chain=list_chain))
-    return waits
+                wait = Wait(awaited.task, awaited.due_at, awaited.source, entry, list_chain=list_chain)
+                waits.append(replace(wait, inherits_delay=True) if _inherits_delay(wait, waits) else wait)
+    return list(_start_when_ready(waits))
 
 
-def _end_wait(wait: Wait, entry: Entry, awaited_after: Iterable[_Awaited], case_entries: Sequence[Entry]) -> Wait:
+def _take_earliest_paper_date(entry: Entry, later_paper_dates: dict[str, date]) -> date | None:
+    """Return the earliest date of the paper that this entry enters, and of later papers from an earlier day."""
+    if not later_paper_dates:
+        return None
+    own_date = later_paper_dates.pop(entry.key, None)
+    earlier_dates = [day for day in later_paper_dates.values() if day < to_local_date(entry.at)]
+    return min(filter(None, [own_date, *earlier_dates]), default=None)
+
+
+def _end_wait(wait: Wait, entry: Entry, awaited_after: Iterable[_Awaited], paper_date: date | None) -> Wait:
     if wait.task is None:
         return Wait(None, wait.due_at, wait.source, wait.start, entry, list_chain=wait.list_chain)
 
@@ -149,8 +158,47 @@ def _end_wait(wait: Wait, entry: Entry, awaited_after: Iterable[_Awaited], case_
     if due_at and due_at < wait.start.at:
         goes_on = any(awaited.task == replace(wait.task, due_at=awaited.due_at) for awaited in awaited_after)
         due_at = None if goes_on else due_at
-    paper_date = find_paper_date(entry, case_entries)
-    return Wait(wait.task, due_at, wait.source, wait.start, entry, paper_date, wait.list_chain)
+    return replace(wait, due_at=due_at, end=entry, paper_date=None if wait.is_side_task else paper_date)
+
+
+def _inherits_delay(wait: Wait, earlier_waits: Sequence[Wait]) -> bool:
+    if wait.task is None or wait.due_at is None or wait.start.at <= wait.due_at:
+        return False
+    late_holders = set()
+    for earlier in earlier_waits:
+        has_same_deadline = earlier.due_at == wait.due_at and earlier.start is not wait.start
+        if earlier.task and has_same_deadline and earlier.is_late(wait.start.at) and not earlier.inherits_delay:
+            late_holders.add(_identify_holder(earlier.task))
+    return bool(late_holders) and _identify_holder(wait.task) not in late_holders
+
+
+def _identify_holder(task: RecordedTask) -> tuple[Role, str, str | None]:
+    return task.role, task.scope_id, task.account_id
+
+
+def _start_when_ready(waits: Sequence[Wait]) -> Iterator[Wait]:
+    """Start each wait when its task can be done, and drop one that ended before that."""
+    for wait in waits:
+        ready_at = _find_ready_time(wait, waits)
+        if ready_at is None:
+            yield wait
+        elif wait.end is None or ready_at <= wait.end.at:
+            yield replace(wait, ready_at=ready_at)
+
+
+def _find_ready_time(wait: Wait, waits: Iterable[Wait]) -> datetime | None:
+    """Attendance is recorded on the sitting's day, and scores are adopted once no unit has time left for its own."""
+    act = wait.task.act if wait.task else None
+    if act is TaskAct.RECORD_PRESENCE and wait.due_at:
+        return datetime.combine(to_local_date(wait.due_at), time(), HANOI).astimezone(UTC)
+    if act is not TaskAct.ADOPT_SCORES:
+        return None
+
+    ready_times = []
+    for other in waits:
+        if other.task and other.task.act is TaskAct.SUBMIT_SELF_SCORE and other.due_at and other.overlaps(wait):
+            ready_times.append(min(other.due_at, other.end.at) if other.end else other.due_at)
+    return max(ready_times, default=None)
 
 
 def _list_changes(entries: Sequence[Entry], deadlines_by_day: DeadlinesByDay) -> Iterator[tuple[Entry, list[_Awaited]]]:
@@ -209,7 +257,7 @@ def _build_ballot_wait(entries: Sequence[Entry]) -> Wait:
     """Build a ballot's one wait, which names the voters' role and no voter."""
     opening = entries[0]
     deadlines = [entry.facts.get("until") or entry.facts.get("closes_at") for entry in entries]
-    due_at = datetime.fromisoformat([deadline for deadline in deadlines if deadline][-1])
+    due_at = datetime.fromisoformat([deadline for deadline in deadlines if deadline][-1]).astimezone(UTC)
     closing = next((entry for entry in entries if entry.stage_to != BallotStage.OPEN), None)
 
     task = None

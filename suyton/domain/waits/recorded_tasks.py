@@ -40,7 +40,7 @@ class RecordedTask:
     """The deadline; null if the task has none."""
 
 
-def may_see_task(task: RecordedTask | Entry, *, may_read_unit: bool, agency_ids: Collection[str]) -> bool:
+def may_see_task(task: Task | RecordedTask | Entry, *, may_read_unit: bool, agency_ids: Collection[str]) -> bool:
     """Return whether a reader of a nomination may know of a task, or of who did it. A consulted agency is hidden.
 
     ``may_read_unit`` holds for the central offices and the nominating unit. ``agency_ids`` are the reader's own.

@@ -1,6 +1,6 @@
 """Derive from a case's audit entries which tasks each of them opened and ended."""
 
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from typing import NamedTuple
 
@@ -27,7 +27,7 @@ class TaskEntry(NamedTuple):
 @dataclass(frozen=True)
 class TaskChanges:
     tasks: tuple[RecordedTask, ...] = ()
-    """The tasks that were opened, got a new deadline, became overdue, or can be done now."""
+    """The tasks that were opened or put off, got a new deadline, became overdue, or can be done now."""
     ended_tasks: tuple[RecordedTask, ...] = ()
     may_end_unrecorded_tasks: bool = False
     """Whether the tasks before this entry are unknown, because the earlier entries are older than 2.0.0."""
@@ -47,8 +47,9 @@ def list_task_changes(entries: Iterable[TaskEntry]) -> Iterator[TaskChanges]:
             tasks_after: dict[object, RecordedTask] = {
                 identify_task(task): task for task in parse_tasks(entry.awaits_fact)
             }
+            new_tasks = [task for key, task in tasks_after.items() if open_tasks.get(key) != task]
             yield TaskChanges(
-                tasks=tuple(task for key, task in tasks_after.items() if open_tasks.get(key) != task),
+                tasks=(*new_tasks, *_list_put_off_tasks(tasks_after.values(), new_tasks)),
                 ended_tasks=tuple(task for key, task in open_tasks.items() if key not in tasks_after),
                 may_end_unrecorded_tasks=position > 0 and not has_recorded_tasks,
             )
@@ -61,6 +62,13 @@ def list_task_changes(entries: Iterable[TaskEntry]) -> Iterator[TaskChanges]:
             yield TaskChanges(ended_tasks=(open_tasks.pop(identify_task(voting_task), voting_task),))
         else:
             yield TaskChanges()
+
+
+def _list_put_off_tasks(open_tasks: Iterable[RecordedTask], new_tasks: Sequence[RecordedTask]) -> list[RecordedTask]:
+    """List the adoption of scores if it must wait again, because a unit has more time for its self-score."""
+    if not any(task.act is TaskAct.SUBMIT_SELF_SCORE for task in new_tasks):
+        return []
+    return [task for task in open_tasks if task.act is TaskAct.ADOPT_SCORES and task not in new_tasks]
 
 
 def _build_voting_task(cast_entry: TaskEntry) -> RecordedTask:

@@ -25,7 +25,7 @@ from suyton.domain.roles_and_permissions import Role
 from suyton.domain.waits.recorded_tasks import DEADLINE_MISSED_TAG
 from tests.adapters.persistence import samples
 from tests.api.callers import API, Json, read_problem, sign_in_client
-from tests.api.history.test_events import read_whole_feed
+from tests.api.history.feed import read_whole_feed
 from tests.factories.blanks import MERIT, pack_of
 from tests.factories.databases import LOG_KEYS
 from tests.factories.registrar import Registrar

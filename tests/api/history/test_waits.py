@@ -5,20 +5,24 @@ Saturday 10 January was a working day.
 """
 
 from dataclasses import replace
-from datetime import date, datetime
+from datetime import date, datetime, timedelta
 
 import pytest
 
 from suyton.adapters.persistence.cases import writer
 from suyton.domain.ballot.paper_count import PaperVotes
-from suyton.domain.decision.requests import AnnulEntry, ClearDraft, CorrectEntry, IssueOnPaper, SendBack
+from suyton.domain.decision.requests import AnnulEntry, ClearDraft, CorrectEntry, IssueOnPaper, Reassign, SendBack
 from suyton.domain.nomination import requests
 from suyton.domain.nomination.outcomes_and_incidents import HoldCause, HoldConclusion
 from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.nomination.receipt_date import Beginning
+from suyton.domain.nomination.transitions import apply_nomination_act
+from suyton.domain.roles_and_permissions import SYSTEM_ACTOR, Role
+from suyton.domain.round.requests import ExtendScoring
 from suyton.domain.rules.award_rules import Station
-from suyton.domain.sitting.requests import EnterPaperCount
+from suyton.domain.sitting.requests import EnterPaperCount, Postpone
 from tests.api.callers import read_problem, sign_in_client
+from tests.api.history.feed import read_whole_feed
 from tests.factories.populated import AWARDED, populate
 from tests.factories.registrar import FILE
 from tests.support.in_process import build_app, open_http_client
@@ -183,6 +187,101 @@ async def test_the_date_of_an_annulled_paper_excuses_nothing(office, auditor):
     office.record_request(decision, AnnulEntry(office.actor("pho-chu-tich"), "Tôi chưa ký"))
     signing = (await auditor.read_list("/waits", case=draft.id))[0]
     assert (signing["paper_date"], signing["late"]) == (None, True)
+
+
+async def test_a_paper_that_is_entered_again_after_an_annulment_counts_on_its_date(office, auditor):
+    case, draft = office.draft(office.pass_appraisal(office.propose()))
+    office.move_to(1, 20)
+    decision = enter_paper(office, draft, date(YEAR, 1, 10))
+    case = office.record_system_acts(case, NominationAct.AWARD)
+    draft = office.record_request(decision, AnnulEntry(office.actor("pho-chu-tich"), "Sai bản chụp"))
+    office.record_system_acts(case, NominationAct.UNDO_DECISION)
+    enter_paper(office, draft, date(YEAR, 1, 10))
+    assert await auditor.read_list("/waits", year=YEAR, late=True) == []
+
+
+def record_result(office, case, act, **facts):
+    """Record the act by which a sitting or a decision tells a nomination of its result."""
+    step = apply_nomination_act(case, act, office.build_act(SYSTEM_ACTOR, "Theo văn bản"))
+    return office.record_and_reload(replace(step, entry=replace(step.entry, facts=facts)))
+
+
+@pytest.mark.parametrize(("signed_on", "late_stages"), [("2026-01-12", []), ("2026-02-02", ["awaiting_decision"])])
+async def test_a_draft_that_is_typed_in_after_its_signature_counts_on_the_papers_date(
+    office, auditor, signed_on, late_stages
+):
+    case = office.pass_appraisal(office.propose())
+    office.move_to(3, 2)
+    case, _ = office.draft(case)
+    record_result(office, case, NominationAct.AWARD, decided_on=signed_on)
+
+    (kind,) = (await auditor.read("/statistics/timeliness", year=YEAR))["kinds"]
+    assert [stage["stage"] for stage in kind["stages"] if stage["late"]] == late_stages
+    exceptions = await auditor.read_list("/exceptions", year=YEAR, kind="late")
+    assert [row["ended_on"] for row in exceptions if row["chain"] == case.chain] == [signed_on] * len(late_stages)
+
+
+async def test_a_past_sitting_counts_on_the_day_of_its_minutes_unless_they_are_annulled(office, auditor):
+    case = office.pass_appraisal(office.propose(route=(Station.APPRAISAL, Station.COUNCIL, Station.DECISION)))
+    office.move_to(3, 2)
+    _, (case,) = office.convene("s-1", [case])
+    case = record_result(office, case, NominationAct.RECOMMEND, paper_count=build_time(1, 12).isoformat())
+    convening = (await auditor.read_list("/waits", nomination_id=case.id))[1]
+    assert pick([convening], "act", "paper_date", "late") == [("place_on_agenda", "2026-01-12", False)]
+
+    office.record_nomination_act(case, NominationAct.ANNUL_PAPER_VOTE, office.build_act(office.actor(OFFICE), "Nhầm"))
+    assert (await auditor.read_list("/waits", nomination_id=case.id))[1]["late"]
+
+
+async def test_a_late_agency_makes_the_appraisal_late_in_every_view(office, auditor):
+    case = office.propose()
+    case = office.record_request(case, requests.Consult(office.actor(OFFICE), "bao-hiem", "Nợ không?", "Bảo hiểm"))
+    (consultation,) = case.consultations
+    office.now = consultation.due_at + timedelta(minutes=1)
+    case = office.record_request(case, requests.CloseConsultation(office.actor(OFFICE), consultation.id, "Thôi"))
+    office.award(*office.draft(office.pass_appraisal(case)))
+    assert await read_lateness(auditor) == ({consultation.due_at}, ["in_appraisal"])
+
+
+async def test_only_the_signer_who_missed_the_deadline_is_late_and_not_the_one_who_takes_over(office, auditor):
+    _, draft = office.draft(office.pass_appraisal(office.propose()))
+    office.move_to(1, 20)
+    office.record_request(draft, Reassign(office.actor(OFFICE), "chu-tich", "Đi công tác", "Chủ tịch", Role.CHAIRMAN))
+    waits = [wait for wait in await auditor.read_list("/waits", case=draft.chain) if wait["role"] != "records_clerk"]
+    assert pick(waits, "account_id", "late") == [("pho-chu-tich", True), ("chu-tich", None)]
+
+
+async def test_the_leader_holds_the_adoption_only_once_no_unit_has_time_left_for_its_score(office, auditor, client):
+    round_ = office.open_round("vhxh", 2023, "truong-khoi")
+    office.move_to(1, 9)
+    office.record_request(round_, ExtendScoring(office.actor("truong-khoi"), build_time(1, 13), "Chờ điểm"))
+
+    (adoption,) = [
+        wait for wait in await auditor.read_list("/waits", case=round_.chain) if wait["act"] == "adopt_scores"
+    ]
+    assert datetime.fromisoformat(adoption["since"]) == build_time(1, 13)
+
+    events, _ = await read_whole_feed(await sign_in_client(client, "truong-khoi"), my_tasks=True)
+    assert "adopt_scores" in [task["act"] for task in events[-1]["tasks"]]
+
+
+async def test_the_secretary_holds_the_attendance_only_from_the_day_on_which_the_sitting_meets(office, auditor):
+    case = office.pass_appraisal(office.propose(route=(Station.APPRAISAL, Station.COUNCIL, Station.DECISION)))
+    sitting, _ = office.convene("s-1", [case], meets_at=build_time(1, 12))
+    sitting = office.record_request(sitting, Postpone(office.actor("thu-ky"), build_time(1, 14), "Trùng lịch"))
+    office.move_to(1, 14)
+    office.record_attendance(sitting)
+    waits = [wait for wait in await auditor.read_list("/waits", case=sitting.chain) if wait["act"] == "record_presence"]
+    assert pick(waits, "since", "working_days") == [("2026-01-13T17:00:00Z", 0)]
+
+
+async def test_the_blocs_other_units_do_not_read_which_agency_a_case_waits_for(office, client):
+    case = office.propose(round_id=office.open_round("vhxh", 2023, "truong-khoi").id)
+    office.record_request(case, requests.Consult(office.actor(OFFICE), "bao-hiem", "Nợ không?", "Bảo hiểm"))
+    for login, knows_agency in ((UNIT, True), ("so-van-hoa", False)):
+        reader = await sign_in_client(client, login)
+        for part in ("awaited", "summary"):
+            assert ("answer_consultation" in str(await reader.read(f"/nominations/{case.id}/{part}"))) == knows_agency
 
 
 async def test_a_draft_that_was_sent_back_belongs_to_the_award_year_of_its_nominations(office, auditor):

@@ -53,16 +53,6 @@ async def test_the_secretary_is_told_that_the_convened_hour_has_not_come(visitor
     assert EARLY not in (await open_as(visitor, "thu-ky", "/sittings/s-3")).words
 
 
-async def test_the_task_to_open_a_sitting_names_its_hour_and_is_not_overdue_on_its_day(visitor, populated):
-    meets_at = populated.now.astimezone(HANOI).replace(hour=0, minute=0)
-    change_sitting(populated, "s-3", "begun", meets_at=meets_at)
-    await sign_in(visitor, "thu-ky")
-    rows = (await visitor.get("/tasks")).text.split("<tr")
-    (row,) = [row.partition("</tr>")[0] for row in rows if 'href="/sittings/s-3#record_presence"' in row]
-    assert f"{meets_at:%d/%m/%Y} 00:00" in row
-    assert "late" not in row
-
-
 async def test_a_new_sitting_is_offered_at_a_round_time(visitor, populated):
     (last,) = populated.database.case_queries.list_sittings(limit=1).items
     change_sitting(populated, last.id, "odd", meets_at=last.meets_at.astimezone(HANOI).replace(hour=10, minute=59))

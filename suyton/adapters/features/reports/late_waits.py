@@ -1,7 +1,7 @@
 """The waits of cases that were late or may become so, cached because each page of exceptions needs a year's."""
 
 from collections.abc import Iterable
-from datetime import datetime
+from datetime import date, datetime
 from operator import attrgetter
 from typing import NamedTuple
 
@@ -22,6 +22,7 @@ class LateWait(NamedTuple):
     due_at: datetime
     stage: str
     ended_at: datetime | None
+    paper_date: date | None = None
 
 
 _late_waits_by_hashes: dict[tuple[str, str | None], list[LateWait]] = {}
@@ -57,5 +58,5 @@ def _select_late_waits(waits: Iterable[Wait]) -> list[LateWait]:
         if wait.due_at and wait.end is None:
             open_waits.append(LateWait(wait.due_at, wait.stage, ended_at=None))
         elif wait.due_at and wait.end and wait.is_late(wait.end.at):
-            ended_waits.append(LateWait(wait.due_at, wait.stage, wait.end.at))
+            ended_waits.append(LateWait(wait.due_at, wait.stage, wait.end.at, wait.paper_date))
     return [*sorted(ended_waits, key=attrgetter("ended_at")), *open_waits]

@@ -81,7 +81,9 @@ def find_missed_deadlines(session: Session, scope: SearchScope) -> Iterator[Audi
 
     for (chain, due_at), open_tasks in tasks_by_deadline.items():
         wait = waits_by_deadline.get((chain, due_at))
-        ended_at = wait.ended_at if wait and not open_tasks else None
+        ended_on = None
+        if wait and wait.ended_at and wait.ended_at <= scope.now and not open_tasks:
+            ended_on = wait.paper_date or to_local_date(wait.ended_at)
         yield AuditException(
             ExceptionKind.LATE,
             ExceptionSource.MISSED_DEADLINE,
@@ -89,7 +91,7 @@ def find_missed_deadlines(session: Session, scope: SearchScope) -> Iterator[Audi
             chain,
             due_at=due_at,
             stage=wait.stage if wait else "",
-            ended_on=to_local_date(ended_at) if ended_at and ended_at <= scope.now else None,
+            ended_on=ended_on,
             awaited=tuple(open_tasks),
         )
 

@@ -73,7 +73,7 @@ class WaitQueries(Queries):
 
         for ballot_chain, owner_chain in owners_by_ballot_chain.items():
             waits_by_chain[owner_chain] += waits_by_chain.pop(ballot_chain)
-            waits_by_chain[owner_chain].sort(key=lambda wait: wait.start.at)
+            waits_by_chain[owner_chain].sort(key=lambda wait: wait.since)
         return waits_by_chain
 
     def find_causes_of_ends(self, waits: Iterable[Wait], visibility: Visibility) -> dict[tuple[str, str], Cause]:
