@@ -230,7 +230,11 @@ def test_a_decision_is_listed_under_the_award_year_of_its_nominations(database):
         ("sent-back", "", ""),
     ):
         case = samples.store_nomination(
-            database, NominationStage.AWAITING_DECISION, decision_id, year=year - 1, decision_id=pointer
+            database,
+            NominationStage.AWAITING_DECISION,
+            id=f"{year - 1}.{decision_id}",
+            year=year - 1,
+            decision_id=pointer,
         )
         database.cases.record_decision(
             samples.alter_step(samples.build_draft_step((case,), decision_id), refers_to=refers_to)
@@ -239,7 +243,7 @@ def test_a_decision_is_listed_under_the_award_year_of_its_nominations(database):
         award_year: set(_list_ids(database.case_queries.list_decisions(filters=DecisionFilter(year=award_year))))
         for award_year in (year - 1, year)
     }
-    assert listed == {year - 1: {"granted", "correction"}, year: {"sent-back"}}
+    assert listed == {year - 1: {"granted", "correction", "sent-back"}, year: set()}
 
 
 @pytest.mark.parametrize("oldest_first", [False, True])

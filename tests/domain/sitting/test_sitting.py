@@ -25,6 +25,7 @@ from suyton.domain.sitting.state import Aside, Sitting
 from suyton.domain.sitting.tasks import list_open_tasks
 from suyton.domain.sitting.vote_count import record_missed_vote_quorum, record_sitting_tally
 from suyton.domain.sitting.withdrawals import take_withdrawn_item_off_agenda
+from suyton.domain.working_days import end_of_day, to_local_date
 from tests.domain.cases import (
     COUNCIL,
     DAY,
@@ -234,7 +235,7 @@ def test_a_sitting_in_its_vote_cannot_be_called_off_or_moved():
 def test_the_secretary_is_awaited_at_the_sitting():
     (task,) = list_open_tasks(CONVENED)
     assert (task.role, task.scope_id) == (Role.COUNCIL_SECRETARY, COUNCIL)
-    assert task.until == CONVENED.meets_at
+    assert task.until == end_of_day(to_local_date(CONVENED.meets_at))
     assert list_open_tasks(build_sitting(SittingStage.CONCLUDED)) == ()
 
 

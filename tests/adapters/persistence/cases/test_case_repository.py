@@ -32,7 +32,7 @@ def test_a_nomination_is_stored_with_its_dossier_its_entry_and_no_blank(database
     assert database.cases.nomination(full.state.id) == full.state
     (hashed,) = database.case_queries.list_chain_entries(full.state.chain)
     stored_fields = {name: getattr(hashed.entry, name) for name in ("state_sum", "salt", "told_sum")}
-    assert hashed.entry == replace(full.entry, **stored_fields)
+    assert hashed.entry == replace(full.entry, facts={"awaits": "[]"}, **stored_fields)
     assert (receipt.sequence, receipt.key, receipt.stage, receipt.at) == (1, "k1", "in_bloc", NOW)
 
 

@@ -233,7 +233,7 @@ def test_a_change_that_is_still_ahead_leaves_the_name_as_it_is(province_database
     assert [(recipient.unit_name, recipient.name_at_achievement) for recipient in issued.recipients] == [
         ("Ban Dân tộc", "")
     ]
-    assert set(province_database.case_queries.list_chain_entries(issued.chain)[-2].entry.facts) == {"sha256"}
+    assert set(province_database.case_queries.list_chain_entries(issued.chain)[-2].entry.facts) == {"sha256", "awaits"}
 
 
 def test_two_mergers_at_once_make_no_cycle(province_database):
