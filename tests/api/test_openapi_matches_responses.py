@@ -28,7 +28,6 @@ MISSING_INPUT_CODES = {"request_invalid", "idempotency_key_missing", "reason_mis
 """The problem codes that refuse an incomplete request."""
 EVENT_STREAM = f"{API}/events/stream"
 WITHOUT_SEED_DATA = {
-    "/history/last-check",
     "/certificates/{fingerprint}/test-page",
     "/decisions/{decision_id}/drawn/{kind}",
     "/exemplars/{exemplar_id}",
@@ -144,6 +143,7 @@ async def caller(service_after_story: Service, tmp_path_factory: pytest.TempPath
         source.backup(copy)
     settings = replace(there, database_url=f"sqlite:///{file}")
     with Database.connect(settings.database_url, hasher=QUICK_HASHER, log_keys=LOG_KEYS) as database:
+        database.verifications.verify("for-the-last-check")
         app = build_application(settings, database, await connect(NO_SERVER, lazy=True))
         transport = httpx.ASGITransport(app, raise_app_exceptions=False)
         async with httpx.AsyncClient(transport=transport, base_url="http://api.test") as client:

@@ -1,5 +1,7 @@
 """An empty province gets through two years by the pages, and ends in a January with two years open."""
 
+from collections import Counter
+
 import pytest
 
 from tests.compatibility.answers.program import run_program
@@ -34,17 +36,21 @@ def test_an_empty_province_ends_each_of_two_years_without_a_task_or_a_needless_e
         second_year.nominate_returning_people(people)
         second_year.open_next_year(people)
         second_year.decide(program, people)
-        assert_all_is_done(people, awarded_count=9)
+        # Nobody registered for the year or reviewed its first half.
+        assert_all_is_done(people, awarded_count=9, late_acts={"register", "review_year"})
 
 
 def sign_in_all(program, logins):
     return {login: Official.sign_in(program, login, PASSWORD) for login in logins}
 
 
-def assert_all_is_done(people, awarded_count):
+def assert_all_is_done(people, awarded_count, late_acts=frozenset()):
     assert list_stages(people[OFFICE]) == ["awarded"] * awarded_count
     for login, official in people.items():
         subjects = {task["subject"] for task in official.read_api("/tasks")["items"]}
         assert subjects <= {"round:2028.khoi-cac-so"}, login  # the year that has just begun
     exceptions = people[AUDITOR].read_api("/exceptions")["items"]
-    assert {exception["kind"] for exception in exceptions} == {"on_paper"}
+    counts_by_kind = Counter(exception["kind"] for exception in exceptions)
+    assert counts_by_kind.pop("on_paper")
+    assert counts_by_kind == Counter(late=len(late_acts))
+    assert {wait["act"] for wait in people[AUDITOR].read_api("/waits?late=true")["items"]} == late_acts
