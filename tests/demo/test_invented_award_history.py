@@ -18,7 +18,7 @@ async def test_every_unit_has_somebody_due_on_the_first_day(sqlite_database, tmp
     for _ in range(2):
         rulebooks = migrate_and_seed_database(database, store, "son-ha")
     [imported] = database.history_imports.list_imports("son-ha")
-    today = imported.case.started_at.date()
+    today = imported.history_import.started_at.date()
     rules = rulebooks.in_force("son-ha")
     year = rules.list_open_award_years(today)[0]
     units = [unit.id for unit in database.case_queries.list_units()]
@@ -32,7 +32,7 @@ async def test_every_unit_has_somebody_due_on_the_first_day(sqlite_database, tmp
 
     async with open_http_client(await build_app(database, tmp_path)) as client:
         standing_body = await sign_in_client(client, "so-noi-vu")
-        with store.open(imported.case.file.sha256) as stored:
+        with store.open(imported.history_import.file.sha256) as stored:
             file = (await standing_body.upload("a.csv", "history_list", stored.read())).json()
         [change] = (await standing_body.post_act_ok("/history-imports/preview", {"file": file}))["changes"]
     assert change["label"] == f"Skip {imported.facts_added} known facts"

@@ -42,9 +42,11 @@ def choose_among_tied(bloc):
     free = count_free_places(bloc.round, bloc_places := bloc.places)
     tied = []
     for award in free:
-        tied += [place.line.nomination_id for place in bloc_places if place.is_tied and place.line.award_id == award][
-            : free[award]
-        ]
+        tied += [
+            place.tally_line.nomination_id
+            for place in bloc_places
+            if place.is_tied and place.tally_line.award_id == award
+        ][: free[award]]
     return tied
 
 

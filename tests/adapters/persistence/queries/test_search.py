@@ -62,7 +62,7 @@ def test_a_unit_is_found_by_its_old_name_and_says_so(sample_database):
         "Sở Dân tộc và Tôn giáo",
     )  # Department of Ethnic and Religious Affairs
     assert unit.details == {"before": "Ban Dân tộc"}
-    assert sample_database.case_queries.search_everything("tôn giáo", EVERYTHING)[0].facts == {}  # religion
+    assert sample_database.case_queries.search_everything("tôn giáo", EVERYTHING)[0].details == {}  # religion
 
 
 @pytest.mark.parametrize("typed", ["tôn giáo", "ban dan toc", "Sở Dân tộc và Tôn giáo 2023", "sdttg"])  # religion
