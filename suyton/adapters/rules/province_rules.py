@@ -161,7 +161,7 @@ def _list_settable_rules() -> Iterator[SettableRule]:
         yield SettableRule(f"prize.{subject_kind}", Shape.MULTIPLE)
 
     yield SettableRule(BASE_WAGE_RULE, Shape.WAGE)
-    for name in (*table_parsing.CORE_LIMITS, *table_parsing.FURTHER_LIMITS, *table_parsing.CALENDAR_DAY_LIMITS):
+    for name in table_parsing.LIMITS:
         if f"limit.{name}" != _USUAL_SCALE_RULE:
             yield SettableRule(f"limit.{name}", Shape.COUNT)
     for name, policy in POLICIES.items():

@@ -297,7 +297,7 @@ _PACK_HEADER = {
     "without": KeySpec("The inherited rules that it leaves out.", "a list of paths"),
     "amends": KeySpec("The texts that have been amended since.", "a list of names"),
 }
-_LIMITS = (*table_parsing.CORE_LIMITS, *table_parsing.FURTHER_LIMITS, *table_parsing.CALENDAR_DAY_LIMITS)
+_LIMITS = dict.fromkeys(table_parsing.LIMITS, _value("A time limit, or the score scale.", COUNT))
 _MONEY = {
     "base_wage": KeySpec("The base wages. A list of tables.", _BASE_WAGE),
     "rounding": _value("Prizes are rounded up to a multiple of this amount.", COUNT),
@@ -312,7 +312,7 @@ RULE_FILE = TableSpec(
         ),
         "policy": KeySpec("How the province works.", POLICY_TABLE),
         "general": _each("A rule across awards. It applies if it is there.", award_rules.GeneralRuleId, GENERAL_RULE),
-        "limit": KeySpec("", TableSpec(dict.fromkeys(_LIMITS, _value("A time limit, or the score scale.", COUNT)))),
+        "limit": KeySpec("", TableSpec(_LIMITS)),
         "bloc_score_maximum": KeySpec(
             "", TableSpec({ANY_NAME: _value("The score scale of the bloc with this id.", COUNT)})
         ),

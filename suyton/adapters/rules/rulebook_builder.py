@@ -6,8 +6,8 @@ from typing import Any, TypeVar, cast
 
 from suyton.adapters.rules.pack_parsing import AwardName, Pack
 from suyton.adapters.rules.provision import Provision
+from suyton.adapters.rules.rule_keys import BALLOT
 from suyton.adapters.rules.table_parsing import (
-    BALLOT_KEYS,
     CALENDAR_DAY_LIMITS,
     CORE_LIMITS,
     UNCONFIRMED_CUT_OFF,
@@ -27,17 +27,12 @@ from suyton.domain.rules.award_rules import (
     GeneralRuleId,
     Ground,
     Limit,
-    PaperForm,
     Prize,
-    Recusal,
     Route,
     SubjectKind,
-    TieRule,
     UnitKind,
 )
-from suyton.domain.rules.policies import (
-    Unreturned,
-)
+from suyton.domain.rules.policies import Unreturned
 from suyton.domain.rules.province_rules import BLOC_SCALE_PREFIX
 from suyton.domain.rules.rulebook import AwardRule, BallotRule, CandidateRule, Rulebook
 
@@ -175,25 +170,12 @@ def _get_prize_rounding(pack: Pack) -> int:
 
 def _build_ballot_rule(pack: Pack, award_id: str, ballot_table: str) -> BallotRule:
     provisions = {}
-    for name in BALLOT_KEYS:
+    for name in BALLOT.keys:
         if provision := find_award_provision(pack, award_id, f"{ballot_table}.{name}"):
             provisions[name] = provision
 
     values: dict[str, Any] = {name: provision.value for name, provision in provisions.items()}
-    return BallotRule(
-        threshold=values["threshold"],
-        quorum=values["quorum"],
-        secret=values["secret"],
-        quota=values["quota"],
-        citation=_join_citations([provision.citation for provision in provisions.values()]),
-        tie=values.get("tie", TieRule.RANKING),
-        form=values.get("form", PaperForm.EACH),
-        choose_at_most=values.get("choose_at_most"),
-        caps_yes=values.get("caps_yes", False),
-        second_ballots=values.get("second_ballots", 0),
-        secrecy_least=values.get("secrecy_least"),
-        recusal=values.get("recusal", Recusal.NONE),
-    )
+    return BallotRule(**values, citation=_join_citations([provision.citation for provision in provisions.values()]))
 
 
 def _join_citations(citations: list[Citation]) -> Citation:

@@ -6,25 +6,9 @@ from suyton.adapters.rules import value_parsing
 from suyton.adapters.rules.allowance_parsing import parse_allowance
 from suyton.adapters.rules.provision import Provision, read_provision
 from suyton.adapters.toml_reader import Section
-from suyton.domain.rules.policies import (
-    POLICIES,
-    PolicyType,
-)
+from suyton.domain.rules.policies import POLICIES, PolicyType
 
 BALLOT_TABLES = ("bloc_ballot", "council_ballot")
-BALLOT_KEYS = (
-    "threshold",
-    "quorum",
-    "secret",
-    "quota",
-    "tie",
-    "form",
-    "choose_at_most",
-    "caps_yes",
-    "second_ballots",
-    "recusal",
-    "secrecy_least",
-)
 PLAIN_KEYS = ("subjects", "candidates", "dossier", "decided_by", "signed_for_by")
 DEFAULT_KEYS = ("candidates", "signed_for_by", "publication")
 CORE_LIMITS = (
@@ -54,6 +38,7 @@ FURTHER_LIMITS = tuple(
 CALENDAR_DAY_LIMITS = tuple(
     f"{name}_limit_days" for name in ("correction", "recovery", "complaint", "movement_dossier")
 )
+LIMITS = (*CORE_LIMITS, *FURTHER_LIMITS, *CALENDAR_DAY_LIMITS)
 UNIT_CUT_OFF = "unit_cut_off"
 """The table of last days by kind of unit, for one award or as a default."""
 UNCONFIRMED_CUT_OFF = "unconfirmed_cut_off"
@@ -89,8 +74,7 @@ def parse_non_award_provisions(root: Section) -> ProvisionsByPath:
 
 def parse_award_provisions(award_table: Section) -> ProvisionsByPath:
     provisions = _parse_simple_and_ballot_rules(award_table, (*PLAIN_KEYS, "units", "publication", "orders", "medals"))
-    provisions |= _parse_simple_and_ballot_rules(award_table, ("opinions", "publication_after_council"))
-    provisions |= _parse_simple_and_ballot_rules(award_table, ("retired",))
+    provisions |= _parse_simple_and_ballot_rules(award_table, ("opinions", "publication_after_council", "retired"))
     for name in filter(award_table.has_key, ("given_name", "given_name_en")):
         provisions[award_table.format_key_path(name)] = _parse_provision(
             award_table, name, value_parsing.parse_award_name

@@ -7,8 +7,9 @@ from typing import cast
 from suyton.adapters.rules.pack_merging import resolve_former_names
 from suyton.adapters.rules.pack_parsing import AwardName, Overlay, Pack
 from suyton.adapters.rules.provision import Provision, Provisions
+from suyton.adapters.rules.rule_keys import BALLOT
 from suyton.adapters.rules.rulebook_builder import find_award_provision
-from suyton.adapters.rules.table_parsing import BALLOT_KEYS, BALLOT_TABLES, CORE_LIMITS, PLAIN_KEYS, UNRETURNED_OPINIONS
+from suyton.adapters.rules.table_parsing import BALLOT_TABLES, CORE_LIMITS, PLAIN_KEYS, UNRETURNED_OPINIONS
 from suyton.adapters.toml_reader import DataFileFault
 from suyton.domain.roles_and_permissions import Role
 from suyton.domain.rules.allowance import Allowance
@@ -245,7 +246,7 @@ def _check_award_routes(pack: Pack, award_id: str) -> None:
 
 def _check_ballot_choice_limits(pack: Pack, award_id: str, ballot_table: str) -> None:
     """Check that ``choose_at_most`` and ``caps_yes`` fit the ballot's form and quota."""
-    provisions = {key: find_award_provision(pack, award_id, f"{ballot_table}.{key}") for key in BALLOT_KEYS}
+    provisions = {key: find_award_provision(pack, award_id, f"{ballot_table}.{key}") for key in BALLOT.keys}
     values = {key: provision.value for key, provision in provisions.items() if provision}
     is_choice_form = values.get("form") is PaperForm.CHOOSE
 
