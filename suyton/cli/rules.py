@@ -185,8 +185,8 @@ def _describe_packs(packs: RulePacks) -> Iterator[str]:
 
     calendar = packs.calendar
     yield (
-        f"✓ calendar: {calendar.years.start} to {calendar.years.stop - 1}, {len(calendar.announced)} days "
-        f"announced; swapped days known to {calendar.swaps_known_to}, after that a working day is "
+        f"✓ calendar: {calendar.years.start} to {calendar.years.stop - 1}, {len(calendar.announced_days)} days "
+        f"announced; swapped days known to {calendar.last_year_with_swaps}, after that a working day is "
         "counted without swaps"
     )
 

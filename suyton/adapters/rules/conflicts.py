@@ -42,12 +42,11 @@ Facts = dict[str, str | int]
 class Conflict:
     path: str
     """The provision that cannot take effect."""
-    facts: tuple[tuple[str, str | int], ...]
-    """The parameters of the error's message, as pairs of name and value."""
+    message_params: tuple[tuple[str, str | int], ...]
 
     @property
     def refusal(self) -> RuleConflict:
-        return RuleConflict(path=self.path, award=extract_award_id(self.path), **dict(self.facts))
+        return RuleConflict(path=self.path, award=extract_award_id(self.path), **dict(self.message_params))
 
 
 def list_conflicts(pack: Pack, rulebook: Rulebook, bloc_ids: Collection[str] | None = None) -> Iterator[Conflict]:

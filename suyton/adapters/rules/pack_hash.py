@@ -36,7 +36,7 @@ def serialize_pack(pack: Pack) -> str:
     days off that it was opened with.
     """
     rules = {
-        "pack": [pack.id, pack.valid_from, pack.because],
+        "pack": [pack.id, pack.valid_from, pack.choice_reason],
         "awards": pack.awards,
         "provisions": {
             path: (provision.value, provision.citation, provision.phrase)

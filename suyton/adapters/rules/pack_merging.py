@@ -18,7 +18,7 @@ def merge_packs_with_bases(packs: Iterable[Pack]) -> tuple[Pack, ...]:
         if pack.based_on and pack.based_on not in merged_packs:
             expectation = "an older pack: " + (", ".join(merged_packs) or "there is none")
             raise DataFileFault(pack.file, "pack.based_on", f"is {pack.based_on!r}", expectation)
-        if pack.without and not pack.based_on:
+        if pack.omitted_base_paths and not pack.based_on:
             raise DataFileFault(pack.file, "pack.without", "has no base", "it with based_on")
         merged_packs[pack.id] = _merge_pack_with_base(pack, merged_packs[pack.based_on]) if pack.based_on else pack
     return tuple(merged_packs.values())
@@ -101,14 +101,17 @@ def _apply_overlay_to_pack(pack: Pack, overlay: Overlay) -> Pack:
         (old_path, new_path) for old_path, new_path in _map_former_paths(pack).items() if old_path in unapplied_paths
     )
     return replace(
-        pack, provisions={**pack.provisions, **overrides}, overlay=edition_suffix, renamed_overrides=old_and_new_paths
+        pack,
+        provisions={**pack.provisions, **overrides},
+        edition_suffix=edition_suffix,
+        renamed_overrides=old_and_new_paths,
     )
 
 
 def _merge_pack_with_base(pack: Pack, base: Pack) -> Pack:
-    """Return the pack with the awards and provisions of its base, except the paths that it lists in ``without``."""
+    """Return the pack with the awards and provisions of its base, except the paths that it omits."""
     base_paths = (*base.provisions, *(f"award.{award.id}" for award in base.awards))
-    for path in pack.without:
+    for path in pack.omitted_base_paths:
         if not any(_is_path_under(base_path, path) for base_path in base_paths):
             problem = f"names {path!r}, which {base.id} does not have"
             raise DataFileFault(pack.file, "pack.without", problem, "paths of the base")
@@ -116,14 +119,14 @@ def _merge_pack_with_base(pack: Pack, base: Pack) -> Pack:
     inherited_provisions: Provisions = {
         path: provision
         for path, provision in base.provisions.items()
-        if not any(_is_path_under(path, removed_path) for removed_path in pack.without)
+        if not any(_is_path_under(path, removed_path) for removed_path in pack.omitted_base_paths)
     }
 
     # An award that the base has too keeps its position. New awards come last.
     own_awards_by_id = {award.id: award for award in pack.awards}
     awards: list[AwardName] = []
     for base_award in base.awards:
-        if f"award.{base_award.id}" not in pack.without:
+        if f"award.{base_award.id}" not in pack.omitted_base_paths:
             awards.append(own_awards_by_id.pop(base_award.id, base_award))
     awards.extend(own_awards_by_id.values())
     return replace(pack, awards=tuple(awards), provisions={**inherited_provisions, **pack.provisions})

@@ -36,25 +36,25 @@ class Pack:
     file: str
     title: str
     valid_from: date
-    because: str
+    choice_reason: str
     """Why awards decided in this period follow this pack, in Vietnamese, for the case's record."""
     awards: tuple[AwardName, ...]
     provisions: Provisions
     version: int = 1
     """Incremented when the pack is corrected after cases were opened under it."""
     based_on: str = ""
-    without: tuple[str, ...] = ()
-    """Paths of the base pack, such as ``award.<id>``, that this pack leaves out."""
-    overlay: str = ""
-    """The suffix that the province's overlay and own rules add to the edition, if any."""
-    amends: tuple[str, ...] = ()
+    omitted_base_paths: tuple[str, ...] = ()
+    """The file's ``without``: paths such as ``award.<id>``."""
+    edition_suffix: str = ""
+    """What the province's overlay and own rules add to the edition's id."""
+    amended_instruments: tuple[str, ...] = ()
     """The instruments that have been amended since the text in ``instruments/``, such as ``Luật 06/2022/QH15``."""
     renamed_overrides: tuple[tuple[str, str], ...] = ()
     """The former paths that the overlay uses, each with today's."""
 
     @property
     def edition_id(self) -> str:
-        return self.id + (f".{self.version}" if self.version > 1 else "") + self.overlay
+        return self.id + (f".{self.version}" if self.version > 1 else "") + self.edition_suffix
 
 
 @dataclass(frozen=True)
@@ -66,7 +66,7 @@ class Overlay:
     province_id: str
     provisions: Provisions
     version: int = 1
-    calendar: str = ""
+    calendar_name: str = ""
     """The name, without .toml, of the province's own calendar file in ``calendar/``."""
     awards: tuple[AwardName, ...] = ()
     """The awards that the province has created."""
@@ -94,7 +94,7 @@ def read_overlay(file: Path) -> Overlay:
     overlay_id = header.get_text("id")
     province_id = header.get_text("province_id")
     version = header.get_positive_int("version") if header.has_key("version") else 1
-    calendar = header.get_text("calendar", "")
+    calendar_name = header.get_text("calendar", "")
 
     award_names, provisions = parse_awards_and_provisions(root)
     for award_name in award_names:
@@ -109,7 +109,7 @@ def read_overlay(file: Path) -> Overlay:
         province_id=province_id,
         provisions=provisions,
         version=version,
-        calendar=calendar,
+        calendar_name=calendar_name,
         awards=awards,
     )
 
@@ -127,13 +127,13 @@ def _parse_pack_header(root: Section, folder: str) -> Pack:
         file=root.file,
         title=header.get_text("title"),
         valid_from=header.get_date("valid_from"),
-        because=header.get_text("because"),
+        choice_reason=header.get_text("because"),
         awards=(),
         provisions={},
         version=header.get_positive_int("version") if header.has_key("version") else 1,
         based_on=header.get_text("based_on", ""),
-        without=header.get_optional_texts("without"),
-        amends=header.get_optional_texts("amends"),
+        omitted_base_paths=header.get_optional_texts("without"),
+        amended_instruments=header.get_optional_texts("amends"),
     )
     if pack.id != folder:
         header.raise_invalid_key("id", f"is {pack.id!r}", f"the name of its folder, {folder!r}")

@@ -57,7 +57,7 @@ def add_own_awards(
             errors_by_award[award] = refusal
 
     edition_suffix = f"+{hash_canonical_json(hashed_awards)[:8]}" if hashed_awards else ""
-    return replace(new_pack, overlay=pack.overlay + edition_suffix), errors_by_award
+    return replace(new_pack, edition_suffix=pack.edition_suffix + edition_suffix), errors_by_award
 
 
 def list_known_paper_kinds(packs: Iterable[Pack]) -> tuple[str, ...]:

@@ -44,7 +44,11 @@ def tighten_packs(packs: tuple[Pack, ...], national_packs: tuple[Pack, ...]) -> 
 
     # All packs get the suffix, because a case keeps it when its day of receipt moves it to another pack.
     return tuple(
-        replace(pack, provisions={**pack.provisions, **corrected_provisions}, overlay=pack.overlay + TIGHTENED_SUFFIX)
+        replace(
+            pack,
+            provisions={**pack.provisions, **corrected_provisions},
+            edition_suffix=pack.edition_suffix + TIGHTENED_SUFFIX,
+        )
         for pack, corrected_provisions in zip(packs, corrections, strict=True)
     )
 

@@ -19,8 +19,8 @@ from suyton.adapters.rules.provision_descriptions import ORDER_CLASSES, describe
 from suyton.adapters.rules.rulebook_builder import find_award_provision
 from suyton.adapters.rules.validation import (
     NAMED_BY_PROVINCE,
+    PrerequisiteMissing,
     RuleWeakerThanLaw,
-    Unfounded,
     check_overlay_not_weaker,
     check_pack_complete,
     find_stricter_law,
@@ -410,7 +410,7 @@ def apply_own_rules(pack: Pack, rules: Iterable[OwnRule], national_pack: Pack) -
     }
     if not overrides_affecting_cases:
         return new_pack
-    return replace(new_pack, overlay=f"{pack.overlay}+{_hash_provisions(overrides_affecting_cases)}")
+    return replace(new_pack, edition_suffix=f"{pack.edition_suffix}+{_hash_provisions(overrides_affecting_cases)}")
 
 
 def _hash_provisions(provisions: Mapping[str, Provision | None]) -> str:
@@ -538,5 +538,5 @@ def convert_error_to_refusal(error: DataFileFault) -> errors.DomainError:
         law = describe_provision(error.key, error.law)
         law_json = json.dumps({"code": law.code, "facts": dict(law.facts)})
         return errors.RuleBelowLaw(source=law.source, provision=law_json, award=award_id)
-    needed_rule = error.needs if isinstance(error, Unfounded) else rule_name
+    needed_rule = error.needed_rule if isinstance(error, PrerequisiteMissing) else rule_name
     return errors.RequiredRuleMissing(rule=rule_name, needs=needed_rule, award=award_id)

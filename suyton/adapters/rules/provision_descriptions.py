@@ -23,13 +23,16 @@ def describe_edition(pack: Pack) -> Edition:
         id=pack.edition_id,
         title=pack.title,
         valid_from=pack.valid_from,
-        because=pack.because,
+        because=pack.choice_reason,
         sha256=hash_text(canonical_json),
         based_on=pack.based_on,
         award_ids=tuple(award.id for award in pack.awards),
         provisions=tuple(
             describe_provision(
-                path, provision, is_uninherited=path in uninherited_provisions, amended_instruments=pack.amends
+                path,
+                provision,
+                is_uninherited=path in uninherited_provisions,
+                amended_instruments=pack.amended_instruments,
             )
             for path, provision in pack.provisions.items()
         ),

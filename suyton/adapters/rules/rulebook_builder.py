@@ -48,7 +48,7 @@ def build_rulebook(pack: Pack, calendar: WorkingCalendar, sha256: str) -> Rulebo
     return Rulebook(
         pack_id=pack.edition_id,
         pack_sha256=sha256,
-        chosen_because=pack.because,
+        chosen_because=pack.choice_reason,
         awards=tuple(_build_award_rule(pack, award, unreturned_policy) for award in pack.awards),
         **core_limits,
         days_off=calendar.days_off,

@@ -56,11 +56,11 @@ class RuleWeakerThanLaw(DataFileFault):
         super().__init__(file, key, problem, expectation)
 
 
-class Unfounded(DataFileFault):
-    """The provision at ``key`` conflicts with the provision ``needs``, on which it depends."""
+class PrerequisiteMissing(DataFileFault):
+    """The provision at ``key`` conflicts with the provision ``needed_rule``, on which it depends."""
 
-    def __init__(self, file: str, key: str, problem: str, allowed: str, needs: str) -> None:
-        self.needs = needs
+    def __init__(self, file: str, key: str, problem: str, allowed: str, needed_rule: str) -> None:
+        self.needed_rule = needed_rule
         super().__init__(file, key, problem, allowed)
 
 
@@ -260,23 +260,23 @@ def _check_ballot_choice_limits(pack: Pack, award_id: str, ballot_table: str) ->
     if (choice_limit := provisions["choose_at_most"]) and not is_choice_form and not is_limit_from_default:
         problem = "stands where candidates are not chosen"
         expectation = 'it with form "choose"'
-        raise Unfounded(
+        raise PrerequisiteMissing(
             file=choice_limit.file,
             key=f"{ballot_path}.choose_at_most",
             problem=problem,
             allowed=expectation,
-            needs="form",
+            needed_rule="form",
         )
 
     if (yes_cap := provisions["caps_yes"]) and yes_cap.value and (is_choice_form or values["quota"] is None):
         problem = "caps by a quota that is not there, or a form that is capped already"
         needed_key = "form" if is_choice_form else "quota"
-        raise Unfounded(
+        raise PrerequisiteMissing(
             file=yes_cap.file,
             key=f"{ballot_path}.caps_yes",
             problem=problem,
             allowed='a quota, and form "each"',
-            needs=needed_key,
+            needed_rule=needed_key,
         )
 
 
@@ -286,12 +286,12 @@ def _check_revote_has_quota(pack: Pack, award_id: str, ballot_table: str) -> Non
     quota = find_award_provision(pack, award_id, f"{ballot_table}.quota")
     if second_ballots and (quota is None or quota.value is None):
         key = f"award.{award_id}.{ballot_table}.second_ballots"
-        raise Unfounded(
+        raise PrerequisiteMissing(
             file=second_ballots.file,
             key=key,
             problem="stands where no quota makes a tie",
             allowed="a quota",
-            needs="quota",
+            needed_rule="quota",
         )
 
 
@@ -301,12 +301,12 @@ def _check_secrecy_minimum_applies(pack: Pack, award_id: str, ballot_table: str)
     secret = find_award_provision(pack, award_id, f"{ballot_table}.secret")
     if secrecy_minimum and not (secret and secret.value):
         key = f"award.{award_id}.{ballot_table}.secrecy_least"
-        raise Unfounded(
+        raise PrerequisiteMissing(
             file=secrecy_minimum.file,
             key=key,
             problem="stands where the vote is open",
             allowed="a secret vote",
-            needs="secret",
+            needed_rule="secret",
         )
 
 

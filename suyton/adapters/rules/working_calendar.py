@@ -38,9 +38,9 @@ class WorkingCalendar:
     days_worked: tuple[date, ...]
     years: range
     """Outside these years only weekends are known."""
-    swaps_known_to: int
-    """The last year whose swapped days are in the file; later ones have public holidays alone."""
-    announced: tuple[AnnouncedDay, ...]
+    last_year_with_swaps: int
+    """Later years have public holidays alone."""
+    announced_days: tuple[AnnouncedDay, ...]
     citation: Citation
 
     def apply_day_overrides(self, days: Iterable[OwnDay | AnnouncedDay]) -> "WorkingCalendar":
@@ -77,8 +77,8 @@ def read_calendar(file: Path, province_file: Path | None = None) -> WorkingCalen
         days_off=days_off,
         days_worked=(),
         years=years,
-        swaps_known_to=swaps_known_to,
-        announced=announced_days,
+        last_year_with_swaps=swaps_known_to,
+        announced_days=announced_days,
         citation=citation,
     )
     return holiday_calendar.apply_day_overrides(announced_days)

@@ -48,11 +48,11 @@ def test_every_other_day_of_a_year_is_worked_from_monday_to_friday(rulebook, yea
 
 def test_the_calendar_reaches_beyond_the_years_whose_swaps_are_known(packs):
     calendar = packs.calendar
-    assert calendar.swaps_known_to == 2026
+    assert calendar.last_year_with_swaps == 2026
     assert calendar.years[-1] == 2030
     assert calendar.days_worked == WORKED
     assert date(2029, 2, 13) in calendar.days_off, "Tết of 2029"
-    assert all(announcement.citation.source for announcement in calendar.announced)
+    assert all(announcement.citation.source for announcement in calendar.announced_days)
 
 
 def test_a_province_has_days_of_its_own_and_its_neighbour_has_not():

@@ -46,7 +46,7 @@ PACK = Pack(
     file="2000-01/pack.toml",
     title="A law",
     valid_from=date(2000, 1, 1),
-    because="Vì luật này.",
+    choice_reason="Vì luật này.",
     awards=(AwardName("flag", "Cờ", "Flag", SOURCE),),
     provisions={f"one.{place}": Provision(term, SOURCE) for place, term in enumerate(TERMS)},
 )
