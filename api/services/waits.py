@@ -1,6 +1,6 @@
 """Lists the waits that a reader may see, for the JSON API, the history pages and the export."""
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date, datetime
 from functools import cache
@@ -20,9 +20,12 @@ from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.sitting.state import Sitting
 from suyton.domain.task import TaskAct
 from suyton.domain.waits.derivation import Wait, WaitSource
+from suyton.domain.waits.officers import divide_among_officers
 from suyton.domain.waits.recorded_tasks import RecordedTask, may_see_task
 from suyton.domain.waits.related_cases import find_awaited_chain, group_by_awaited_chain, select_list_waits
 from suyton.ports import Rulebooks
+
+_WaitsByCase = Mapping[WaitingCase, Sequence[Wait]]
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -40,7 +43,7 @@ class WaitShown:
     scope_id: str | None = None
     """The unit, bloc, body or province that held it; for a ballot, its round or sitting."""
     account_id: str | None = None
-    """The one person who held it; null if anybody with the role there could do it."""
+    """The person who held it, such as the dossier's officer; null if it lay with everybody who has the role there."""
     waits_for: str | None = None
     """The round, sitting or decision that had the nomination, as `type:id`. Its own waits say who held it there."""
     since: datetime
@@ -74,8 +77,8 @@ class WaitLists:
         """List the waits of the next cases of an award year, or of all years. Each wait is listed once."""
         cases = self.database.waits.list_cases(year, self.visibility, cursor, case_limit)
         waits_by_chain = self.database.waits.map_waits([case.chain for case in cases.items])
-        cases_and_waits = [(case, wait) for case in cases.items for wait in waits_by_chain[case.chain]]
-        return Page(self._show_waits(cases_and_waits, self.now), cases.next_cursor)
+        waits_by_case = {case: waits_by_chain[case.chain] for case in cases.items}
+        return Page(self._show_waits(waits_by_case, self.now), cases.next_cursor)
 
     def list_for_case(
         self, case: Nomination | BlocRound | Sitting | Decision, until: datetime | None = None
@@ -89,8 +92,7 @@ class WaitLists:
         if isinstance(case, Nomination):
             waiting_case = WaitingCase(case.chain, case.province_id, case.unit_id, case.round_id)
             waits += self._list_waits_of_related_cases(case, waits, until)
-            waits.sort(key=lambda wait: wait.since)
-        return self._show_waits([(waiting_case, wait) for wait in waits], min(self.now, until or self.now))
+        return self._show_waits({waiting_case: waits}, min(self.now, until or self.now))
 
     def _list_waits_of_related_cases(
         self, case: Nomination, waits: Sequence[Wait], until: datetime | None
@@ -112,7 +114,23 @@ class WaitLists:
             related_waits += waits_by_chain[chain]
         return related_waits
 
-    def _show_waits(self, cases_and_waits: Sequence[tuple[WaitingCase, Wait]], now: datetime) -> tuple[WaitShown, ...]:
+    def _name_officers(self, waits_by_case: _WaitsByCase, now: datetime) -> Iterator[tuple[WaitingCase, Wait]]:
+        """Yield each case's waits, oldest first. The central offices get them divided among the dossier's officers."""
+        central_chains = [
+            case.chain
+            for case in waits_by_case
+            if case.unit_id and self.visibility.can_read_whole_province(case.province_id)
+        ]
+        casework_entries_by_chain = self.database.waits.map_casework_entries(central_chains, now)
+        for case, waits in waits_by_case.items():
+            parts: list[Wait] = []
+            for wait in waits:
+                parts += divide_among_officers(wait, casework_entries_by_chain.get(wait.start.chain, ()))
+            for part in sorted(parts, key=lambda part: part.since):
+                yield case, part
+
+    def _show_waits(self, waits_by_case: _WaitsByCase, now: datetime) -> tuple[WaitShown, ...]:
+        cases_and_waits = list(self._name_officers(waits_by_case, now))
         causes = self.database.waits.find_causes_of_ends((wait for _, wait in cases_and_waits), self.visibility)
         get_rulebook = cache(self._get_newest_rulebook)
 

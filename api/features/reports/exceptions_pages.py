@@ -22,6 +22,8 @@ from suyton.adapters.spreadsheets.cells import Value
 from suyton.domain.audit import SealedEntry
 from suyton.domain.audit_exceptions import AuditException, ExceptionSource
 from suyton.domain.exception_kinds import ExceptionKind
+from suyton.domain.task import Task
+from suyton.domain.waits.recorded_tasks import RecordedTask, parse_tasks, serialize_tasks
 from suyton.domain.working_days import start_of_day
 
 router = APIRouter(route_class=SnapshotRoute)
@@ -193,11 +195,18 @@ def _describe_missed_deadline(ctx: PageContext, exception: AuditException) -> It
     else:
         yield ctx.say("page.exceptions.still_overdue")
 
-    for act in dict.fromkeys(task.act for task in exception.awaited):
-        tasks = (task for task in exception.awaited if task.act == act)
+    open_tasks = parse_tasks(serialize_tasks(exception.awaited))
+    ended_tasks = [task for task in exception.late_tasks if task not in open_tasks]
+    yield from _describe_holders(ctx, "page.exceptions.was_awaited", ended_tasks)
+    yield from _describe_holders(ctx, "page.exceptions.awaited", exception.awaited)
+
+
+def _describe_holders(ctx: PageContext, message_key: str, tasks: Sequence[Task | RecordedTask]) -> Iterator[str]:
+    for act in dict.fromkeys(task.act for task in tasks):
         parties = dict.fromkeys(
-            ctx.name_lookup.names_by_account_id.get(task.account_id)
+            ctx.name_lookup.names_by_account_id.get(task.account_id or "")
             or ctx.name_lookup.get_role_scope_name(task.role, task.scope_id)
             for task in tasks
+            if task.act == act
         )
-        yield ctx.say("page.exceptions.awaited", who=", ".join(parties), task=ctx.get_task_label(act))
+        yield ctx.say(message_key, who=", ".join(parties), task=ctx.get_task_label(act))

@@ -4,7 +4,7 @@ A wait runs from the entry that first names a task and its deadline to the first
 undos and extensions need no code here, because each changes the task or its deadline.
 """
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence, Set
 from dataclasses import dataclass, replace
 from datetime import UTC, date, datetime, time
 from enum import StrEnum
@@ -64,7 +64,7 @@ class Wait:
     list_chain: str | None = None
     """The round, sitting or decision whose act brought the nomination to its stage."""
     ready_at: datetime | None = None
-    """When a task that cannot be done at once became possible."""
+    """When the task became possible, or its officer got the dossier, if that was after `start`."""
     inherits_delay: bool = False
     """Whether the holder took the task over after somebody else had missed its deadline."""
 
@@ -114,6 +114,10 @@ class _Awaited(NamedTuple):
     stage: str | None = None
     """Set only without a task. A task may outlast its stage, as a complaint's does."""
 
+    @property
+    def act(self) -> TaskAct | None:
+        return self.task.act if self.task else None
+
 
 def list_waits(entries: Sequence[Entry], deadlines_by_day: DeadlinesByDay) -> list[Wait]:
     """List the waits of one case in the order in which they began."""
@@ -129,7 +133,7 @@ def list_waits(entries: Sequence[Entry], deadlines_by_day: DeadlinesByDay) -> li
             list_chain = find_causing_chain_id(entry) or None
         paper_date = _take_earliest_paper_date(entry, later_paper_dates)
 
-        for awaited in open_positions.keys() - awaited_after:
+        for awaited in _list_ended(open_positions.keys(), awaited_after):
             position = open_positions.pop(awaited)
             waits[position] = _end_wait(waits[position], entry, awaited_after, paper_date)
         for awaited in awaited_after:
@@ -138,6 +142,14 @@ def list_waits(entries: Sequence[Entry], deadlines_by_day: DeadlinesByDay) -> li
                 wait = Wait(awaited.task, awaited.due_at, awaited.source, entry, list_chain=list_chain)
                 waits.append(replace(wait, inherits_delay=True) if _inherits_delay(wait, waits) else wait)
     return list(_start_when_ready(waits))
+
+
+def _list_ended(awaited_before: Set[_Awaited], awaited_after: Sequence[_Awaited]) -> Set[_Awaited]:
+    """List what an entry ends. More time for a self-score also ends the wait for the adoption, which begins anew."""
+    ended = awaited_before - set(awaited_after)
+    if any(awaited.act is TaskAct.SUBMIT_SELF_SCORE and awaited not in awaited_before for awaited in awaited_after):
+        return ended | {awaited for awaited in awaited_before if awaited.act is TaskAct.ADOPT_SCORES}
+    return ended
 
 
 def _take_earliest_paper_date(entry: Entry, later_paper_dates: dict[str, date]) -> date | None:
@@ -151,7 +163,8 @@ def _take_earliest_paper_date(entry: Entry, later_paper_dates: dict[str, date]) 
 
 def _end_wait(wait: Wait, entry: Entry, awaited_after: Iterable[_Awaited], paper_date: date | None) -> Wait:
     if wait.task is None:
-        return Wait(None, wait.due_at, wait.source, wait.start, entry, list_chain=wait.list_chain)
+        is_entered_later = wait.source is WaitSource.ENTRY and paper_date and paper_date < to_local_date(entry.at)
+        return replace(wait, end=entry, paper_date=paper_date if is_entered_later else None)
 
     # A deadline that had passed when it was set, and was then replaced, was a slip, such as a wrong day of receipt.
     due_at = wait.due_at
@@ -196,7 +209,8 @@ def _find_ready_time(wait: Wait, waits: Iterable[Wait]) -> datetime | None:
 
     ready_times = []
     for other in waits:
-        if other.task and other.task.act is TaskAct.SUBMIT_SELF_SCORE and other.due_at and other.overlaps(wait):
+        is_self_score = other.task is not None and other.task.act is TaskAct.SUBMIT_SELF_SCORE
+        if is_self_score and other.due_at and other.overlaps(wait) and other.start is not wait.end:
             ready_times.append(min(other.due_at, other.end.at) if other.end else other.due_at)
     return max(ready_times, default=None)
 

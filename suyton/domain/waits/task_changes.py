@@ -6,6 +6,7 @@ from typing import NamedTuple
 
 from suyton.domain.ballot.published_count import CAST_TAG
 from suyton.domain.roles_and_permissions import Role
+from suyton.domain.round.procedure import MEMBERS_CHANGED
 from suyton.domain.task import TaskAct, identify_task
 from suyton.domain.waits.derivation import CASE_TYPES_WITH_WAITS
 from suyton.domain.waits.recorded_tasks import RecordedTask, parse_tasks
@@ -49,7 +50,7 @@ def list_task_changes(entries: Iterable[TaskEntry]) -> Iterator[TaskChanges]:
             }
             new_tasks = [task for key, task in tasks_after.items() if open_tasks.get(key) != task]
             yield TaskChanges(
-                tasks=(*new_tasks, *_list_put_off_tasks(tasks_after.values(), new_tasks)),
+                tasks=(*new_tasks, *_list_renewed_tasks(entry, tasks_after.values(), new_tasks)),
                 ended_tasks=tuple(task for key, task in open_tasks.items() if key not in tasks_after),
                 may_end_unrecorded_tasks=position > 0 and not has_recorded_tasks,
             )
@@ -64,11 +65,14 @@ def list_task_changes(entries: Iterable[TaskEntry]) -> Iterator[TaskChanges]:
             yield TaskChanges()
 
 
-def _list_put_off_tasks(open_tasks: Iterable[RecordedTask], new_tasks: Sequence[RecordedTask]) -> list[RecordedTask]:
-    """List the adoption of scores if it must wait again, because a unit has more time for its self-score."""
-    if not any(task.act is TaskAct.SUBMIT_SELF_SCORE for task in new_tasks):
-        return []
-    return [task for task in open_tasks if task.act is TaskAct.ADOPT_SCORES and task not in new_tasks]
+def _list_renewed_tasks(
+    entry: TaskEntry, open_tasks: Iterable[RecordedTask], new_tasks: Sequence[RecordedTask]
+) -> list[RecordedTask]:
+    """List the unchanged tasks of a bloc's leader if another unit may lead now, or if the adoption must wait again."""
+    leaders_tasks = [task for task in open_tasks if task.role is Role.BLOC_LEADER and task not in new_tasks]
+    if entry.tag == MEMBERS_CHANGED or any(task.act is TaskAct.SUBMIT_SELF_SCORE for task in new_tasks):
+        return leaders_tasks
+    return []
 
 
 def _build_voting_task(cast_entry: TaskEntry) -> RecordedTask:

@@ -25,6 +25,7 @@ from tests.api.callers import read_problem, sign_in_client
 from tests.api.history.feed import read_whole_feed
 from tests.factories.populated import AWARDED, populate
 from tests.factories.registrar import FILE
+from tests.pages.signing_in import open_as
 from tests.support.in_process import build_app, open_http_client
 from tests.support.timed_office import OFFICE, UNIT, YEAR, TimedOffice, build_time
 
@@ -226,14 +227,17 @@ async def test_a_past_sitting_counts_on_the_day_of_its_minutes_unless_they_are_a
     office.move_to(3, 2)
     _, (case,) = office.convene("s-1", [case])
     case = record_result(office, case, NominationAct.RECOMMEND, paper_count=build_time(1, 12).isoformat())
-    convening = (await auditor.read_list("/waits", nomination_id=case.id))[1]
-    assert pick([convening], "act", "paper_date", "late") == [("place_on_agenda", "2026-01-12", False)]
+    waits = await auditor.read_list("/waits", nomination_id=case.id)
+    assert pick(waits[1:3], "stage", "paper_date", "late") == [
+        ("awaiting_council", "2026-01-12", False),
+        ("in_council", "2026-01-12", None),
+    ]
 
     office.record_nomination_act(case, NominationAct.ANNUL_PAPER_VOTE, office.build_act(office.actor(OFFICE), "Nhầm"))
     assert (await auditor.read_list("/waits", nomination_id=case.id))[1]["late"]
 
 
-async def test_a_late_agency_makes_the_appraisal_late_in_every_view(office, auditor):
+async def test_a_late_agency_makes_the_appraisal_late_in_every_view(office, auditor, client):
     case = office.propose()
     case = office.record_request(case, requests.Consult(office.actor(OFFICE), "bao-hiem", "Nợ không?", "Bảo hiểm"))
     (consultation,) = case.consultations
@@ -241,6 +245,31 @@ async def test_a_late_agency_makes_the_appraisal_late_in_every_view(office, audi
     case = office.record_request(case, requests.CloseConsultation(office.actor(OFFICE), consultation.id, "Thôi"))
     office.award(*office.draft(office.pass_appraisal(case)))
     assert await read_lateness(auditor) == ({consultation.due_at}, ["in_appraisal"])
+
+    (exception,) = await auditor.read_list("/exceptions", year=YEAR, kind="late")
+    assert pick(exception["late_tasks"], "act", "scope_id") == [("answer_consultation", "bao-hiem")]
+    page = await open_as(client, "kiem-toan", f"/exceptions?year={YEAR}")
+    assert "Bảo hiểm xã hội tỉnh đã để quá hạn" in page.words  # the agency "missed it"
+
+
+async def test_the_centre_reads_which_officer_had_the_dossier_when_its_deadline_passed(office, auditor, client):
+    case = office.propose()
+    officer = office.actor(OFFICE)
+    office.move_to(1, 7)
+    office.database.casework.set_officer(case, officer, "", office.build_act(officer))
+    office.move_to(2, 3)
+    office.database.casework.set_officer(case, None, "", office.build_act(officer))
+    office.move_to(2, 4)
+    office.pass_appraisal(case)
+
+    waits = await auditor.read_list("/waits", nomination_id=case.id)
+    assert pick(waits[:3], "account_id", "working_days", "late") == [
+        (None, 2, False),
+        (OFFICE, 20, True),
+        (None, 1, None),
+    ]
+    units_waits = await (await sign_in_client(client, UNIT)).read_list("/waits", nomination_id=case.id)
+    assert pick(units_waits[:1], "account_id", "working_days", "late") == [(None, 23, True)]
 
 
 async def test_only_the_signer_who_missed_the_deadline_is_late_and_not_the_one_who_takes_over(office, auditor):
@@ -256,10 +285,11 @@ async def test_the_leader_holds_the_adoption_only_once_no_unit_has_time_left_for
     office.move_to(1, 9)
     office.record_request(round_, ExtendScoring(office.actor("truong-khoi"), build_time(1, 13), "Chờ điểm"))
 
-    (adoption,) = [
-        wait for wait in await auditor.read_list("/waits", case=round_.chain) if wait["act"] == "adopt_scores"
+    waits = [wait for wait in await auditor.read_list("/waits", case=round_.chain) if wait["act"] == "adopt_scores"]
+    assert pick(waits, "since", "ended_at") == [
+        ("2026-01-08T02:00:00Z", "2026-01-09T02:00:00Z"),
+        ("2026-01-13T02:00:00Z", None),
     ]
-    assert datetime.fromisoformat(adoption["since"]) == build_time(1, 13)
 
     events, _ = await read_whole_feed(await sign_in_client(client, "truong-khoi"), my_tasks=True)
     assert "adopt_scores" in [task["act"] for task in events[-1]["tasks"]]

@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session, aliased
 from suyton.adapters.persistence.history.wait_reading import read_waits
 from suyton.adapters.persistence.tables.audit_log import ChainRow
 from suyton.domain.waits.derivation import Wait
-from suyton.domain.waits.recorded_tasks import TASK_CHAIN_PREFIX
+from suyton.domain.waits.recorded_tasks import TASK_CHAIN_PREFIX, RecordedTask
 
 _MAX_CACHED_CASES = 100_000
 
@@ -21,6 +21,8 @@ class LateWait(NamedTuple):
 
     due_at: datetime
     stage: str
+    late_task: RecordedTask | None
+    """None if it was not recorded, or if its holder took it over after the deadline."""
     ended_at: datetime | None
     paper_date: date | None = None
 
@@ -55,8 +57,9 @@ def _select_late_waits(waits: Iterable[Wait]) -> list[LateWait]:
     ended_waits = []
     open_waits = []
     for wait in waits:
+        late_task = None if wait.inherits_delay else wait.task
         if wait.due_at and wait.end is None:
-            open_waits.append(LateWait(wait.due_at, wait.stage, ended_at=None))
+            open_waits.append(LateWait(wait.due_at, wait.stage, late_task, ended_at=None))
         elif wait.due_at and wait.end and wait.is_late(wait.end.at):
-            ended_waits.append(LateWait(wait.due_at, wait.stage, wait.end.at, wait.paper_date))
+            ended_waits.append(LateWait(wait.due_at, wait.stage, late_task, wait.end.at, wait.paper_date))
     return [*sorted(ended_waits, key=attrgetter("ended_at")), *open_waits]

@@ -80,7 +80,8 @@ def find_missed_deadlines(session: Session, scope: SearchScope) -> Iterator[Audi
         tasks_by_deadline.setdefault((task.subject, task.until or period_end), []).append(task)
 
     for (chain, due_at), open_tasks in tasks_by_deadline.items():
-        wait = waits_by_deadline.get((chain, due_at))
+        waits = waits_by_deadline.get((chain, due_at), [])
+        wait = waits[-1] if waits else None
         ended_on = None
         if wait and wait.ended_at and wait.ended_at <= scope.now and not open_tasks:
             ended_on = wait.paper_date or to_local_date(wait.ended_at)
@@ -93,16 +94,19 @@ def find_missed_deadlines(session: Session, scope: SearchScope) -> Iterator[Audi
             stage=wait.stage if wait else "",
             ended_on=ended_on,
             awaited=tuple(open_tasks),
+            late_tasks=tuple(dict.fromkeys(wait.late_task for wait in waits if wait.late_task)),
         )
 
 
-def _map_late_waits(session: Session, scope: SearchScope, period_end: datetime) -> dict[tuple[str, datetime], LateWait]:
-    """Map the audit chain and due time of each missed deadline to the last wait that it made late."""
-    waits_by_deadline = {}
+def _map_late_waits(
+    session: Session, scope: SearchScope, period_end: datetime
+) -> dict[tuple[str, datetime], list[LateWait]]:
+    """Map the audit chain and due time of each missed deadline to the waits that it made late."""
+    waits_by_deadline: dict[tuple[str, datetime], list[LateWait]] = {}
     for chain, waits in read_late_waits(session, _select_possibly_late_cases(session, scope, period_end)).items():
         for wait in waits:
             if wait.due_at < period_end and (wait.ended_at is None or wait.ended_at >= scope.since):
-                waits_by_deadline[chain, wait.due_at] = wait
+                waits_by_deadline.setdefault((chain, wait.due_at), []).append(wait)
     return waits_by_deadline
 
 

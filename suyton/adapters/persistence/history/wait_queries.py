@@ -10,17 +10,18 @@ from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.decisions.queries import build_decision_year_condition
 from suyton.adapters.persistence.history.entry_reader import open_entry_reader
-from suyton.adapters.persistence.history.wait_reading import read_waits
+from suyton.adapters.persistence.history.wait_reading import read_wait_entries, read_waits
 from suyton.adapters.persistence.paging import Page, SortColumn, decode_cursor, encode_cursor
 from suyton.adapters.persistence.queries.visibility import Visibility, build_visibility_conditions
 from suyton.adapters.persistence.tables.audit_log import EntryRow, match_chains_and_tags
 from suyton.adapters.persistence.tables.ballots import BallotRow
 from suyton.adapters.persistence.tables.cases import CaseRow, DecisionRow, NominationRow, RoundRow, SittingRow
 from suyton.adapters.persistence.transactions import Queries
-from suyton.domain.audit import Cause
+from suyton.domain.audit import Cause, Entry
 from suyton.domain.case_references import parse_chain
 from suyton.domain.errors import CursorInvalid
 from suyton.domain.nomination.history.entry_causes import CAUSING_TAGS
+from suyton.domain.nomination.officer_assignment import build_casework_chain
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.waits.derivation import Wait
 
@@ -73,8 +74,16 @@ class WaitQueries(Queries):
 
         for ballot_chain, owner_chain in owners_by_ballot_chain.items():
             waits_by_chain[owner_chain] += waits_by_chain.pop(ballot_chain)
-            waits_by_chain[owner_chain].sort(key=lambda wait: wait.since)
         return waits_by_chain
+
+    def map_casework_entries(self, chains: Iterable[str], until: datetime) -> dict[str, list[Entry]]:
+        """Map these nominations to the entries that gave their dossiers to an officer, or to nobody."""
+        chains_by_casework_chain = {build_casework_chain(parse_chain(chain).id): chain for chain in chains}
+        if not chains_by_casework_chain:
+            return {}
+        with self._transactions.open_read_session() as session:
+            entries_by_chain = read_wait_entries(session, list(chains_by_casework_chain), until)
+        return {chains_by_casework_chain[chain]: entries for chain, entries in entries_by_chain.items()}
 
     def find_causes_of_ends(self, waits: Iterable[Wait], visibility: Visibility) -> dict[tuple[str, str], Cause]:
         """Map the chain and key of each automatic entry that ended one of these waits to the act behind it."""

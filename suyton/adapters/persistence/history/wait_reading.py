@@ -37,14 +37,14 @@ def read_waits(session: Session, chains: Iterable[str], until: datetime | None =
     unique_chains = list(dict.fromkeys(chains))
     waits_by_chain = {}
     for start in range(0, len(unique_chains), _CHAINS_PER_QUERY):
-        entries_by_chain = _read_entries(session, unique_chains[start : start + _CHAINS_PER_QUERY], until)
+        entries_by_chain = read_wait_entries(session, unique_chains[start : start + _CHAINS_PER_QUERY], until)
         deadlines_by_chain = _read_day_end_deadlines(session, entries_by_chain)
         for chain, entries in entries_by_chain.items():
             waits_by_chain[chain] = list_waits(entries, deadlines_by_chain.get(chain, {}))
     return waits_by_chain
 
 
-def _read_entries(session: Session, chains: Sequence[str], until: datetime | None) -> dict[str, list[Entry]]:
+def read_wait_entries(session: Session, chains: Sequence[str], until: datetime | None) -> dict[str, list[Entry]]:
     """Read each case's entries and the changes of its tasks in order, without reasons and attachments."""
     row = EntryRow
     query = select(
