@@ -81,7 +81,7 @@ class FormContext(RequestContext):
         if draft is None:
             return None
         self.saved_at = draft.saved_at
-        form = Form(FormData([("act", draft.act), *draft.field_values]))
+        form = Form(FormData([("act", draft.act), *draft.typed]))
         return RedisplayedForm(message="", form=form, status=200, stored_files=draft.papers)
 
     def generate_idempotency_key(self) -> str:

@@ -134,10 +134,10 @@ async def begin_sample_proposal(ctx: SignedIn) -> Response:
     field_values = (("summary", SUMMARY), ("draft_id", DRAFT_ID))
     draft = FormDraft(
         account_id=ctx.actor.account_id,
-        page_url=url,
+        place=url,
         act="propose",
         title=ctx.get_label("award_short", AWARD_ID),
-        field_values=field_values,
+        typed=field_values,
         papers=tuple(papers),
         saved_at=ctx.now,
     )

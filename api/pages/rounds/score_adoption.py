@@ -186,12 +186,12 @@ def _may_edit_scores(ctx: PageContext, round_: BlocRound) -> bool:
 
 def name_score_draft(ctx: PageContext, draft: FormDraft) -> str:
     """Name a draft of the grid; return an empty string if its author cannot send it now."""
-    round_id = draft.page_url.removeprefix("/rounds/").partition("/")[0]
+    round_id = draft.place.removeprefix("/rounds/").partition("/")[0]
     round_ = ctx.container.case_queries.find_rounds_by_id([round_id]).get(round_id)
     if round_ is None:
         return ""
     is_correction = round_.stage is not RoundStage.SCORING
-    if draft.page_url != _build_form_url(round_id, is_correction) or not _may_edit_scores(ctx, round_):
+    if draft.place != _build_form_url(round_id, is_correction) or not _may_edit_scores(ctx, round_):
         return ""
     return ctx.say("page.scores.correct") if is_correction else ctx.get_label("act", draft.act)
 

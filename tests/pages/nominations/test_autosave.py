@@ -31,7 +31,7 @@ def list_drafts(populated):
     """Start without drafts, and return a function that lists the unit's."""
     drafts = populated.database.form_drafts
     for draft in drafts.list_drafts(UNIT, datetime.now(UTC)):
-        drafts.delete_draft(UNIT, draft.page_url, draft.act)
+        drafts.delete_draft(UNIT, draft.place, draft.act)
     return lambda: drafts.list_drafts(UNIT, datetime.now(UTC))
 
 
@@ -79,7 +79,7 @@ async def test_a_late_answer_replaces_nothing_that_was_entered_since(page, list_
     await wait_for_status(page, "Đã lưu nháp")  # "Draft saved"
     entered = {"occupation": "worker", "post": "Bác sĩ", "achievement": "Cứu người"}
     assert {name: await page.locator(f"[name={name}]").input_value() for name in entered} == entered
-    assert entered.items() <= dict(list_drafts()[0].field_values).items()
+    assert entered.items() <= dict(list_drafts()[0].typed).items()
     assert "Cứu người" in await page.locator("[name=merit]").input_value(), "the last answer is shown"
 
 
@@ -101,7 +101,7 @@ async def test_offline_the_page_says_so_warns_before_leaving_and_saves_later(pag
     await page.context.set_offline(False)
     await wait_for_status(page, "Đã lưu nháp")
     (draft,) = list_drafts()
-    assert (dict(draft.field_values)["summary"], [paper.name for paper in draft.papers]) == ("Bản sau", ["report.pdf"])
+    assert (dict(draft.typed)["summary"], [paper.name for paper in draft.papers]) == ("Bản sau", ["report.pdf"])
 
 
 @pytest.mark.exhaustive
@@ -120,7 +120,7 @@ async def test_a_lost_response_to_a_save_is_no_conflict_and_a_lost_session_is_no
     await page.context.clear_cookies()
     await type_into(page, "summary", "Bản cuối")  # "Last version"
     await wait_for_status(page, "Chưa lưu được")
-    assert dict(list_drafts()[0].field_values)["summary"] == "Bản sau"
+    assert dict(list_drafts()[0].typed)["summary"] == "Bản sau"
     await page.get_by_role("button", name="Lưu lại").click()  # "Save again"
     assert "summary" in await page.locator("[name=unsent]").input_value()
 
@@ -142,7 +142,7 @@ async def test_an_older_tab_replaces_a_newer_draft_only_when_told_to(page, list_
     assert list_drafts() == saved
     await page.get_by_role("button", name="Thay bằng bản này").click()  # "Replace with this version"
     await wait_for_status(page, "Đã lưu nháp")
-    assert {"summary": "Bản đầu", "post": "Bác sĩ"}.items() <= dict(list_drafts()[0].field_values).items()
+    assert {"summary": "Bản đầu", "post": "Bác sĩ"}.items() <= dict(list_drafts()[0].typed).items()
 
 
 @pytest.mark.exhaustive
@@ -167,7 +167,7 @@ async def test_two_forms_without_a_nominee_have_a_draft_each(visitor, list_draft
     forms = {name: (await open_page(visitor, FORM)).form("propose") for name in ("Khoa Nhi", "Khoa Sản")}
     for name, form in forms.items():
         await submit_form(visitor, form, {"subject_name": name, "review": "look"})
-    reopened = [(await open_page(visitor, draft.page_url)).form("propose") for draft in list_drafts()]
+    reopened = [(await open_page(visitor, draft.place)).form("propose") for draft in list_drafts()]
     assert {form.value("subject_name") for form in reopened} == set(forms)
 
 
@@ -175,7 +175,7 @@ async def test_a_draft_that_an_earlier_release_saved_without_an_id_is_restored(v
     form = (await open_as(visitor, UNIT, FORM)).form("propose")
     earlier = {"draft_id": "", "draft_loaded": "", "draft_revision": ""}
     await submit_form(visitor, form, earlier | {"subject_name": "Khoa Nhi", "review": "keep"})
-    form = (await open_page(visitor, list_drafts()[0].page_url)).form("propose")
+    form = (await open_page(visitor, list_drafts()[0].place)).form("propose")
     assert form.value("subject_name") == "Khoa Nhi"
     assert (await submit_form(visitor, form, {"review": "keep"})).status_code == 303
 

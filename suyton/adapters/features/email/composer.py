@@ -68,8 +68,8 @@ class EmailComposer:
             subject=subject,
             text=text,
             sent_at=now,
-            frequency=frequency,
-            covered_ids=tuple(ids_to_report),
+            rhythm=frequency,
+            reported=tuple(ids_to_report),
         )
 
     def _collect_lines_by_topic(
@@ -150,10 +150,10 @@ def _collect_reported(earlier_emails: Sequence[SentEmail], day: date) -> tuple[s
     for email in earlier_emails:
         if email.day != day and email.is_still_owed:
             continue
-        if email.covered_ids is None:
+        if email.reported is None:
             reported_lines.update(line.removeprefix("- ") for line in email.text.splitlines())
         else:
-            reported_ids.update(email.covered_ids)
+            reported_ids.update(email.reported)
     return reported_ids, reported_lines
 
 

@@ -17,18 +17,18 @@ EMAIL_RETENTION = timedelta(days=30)
 
 @dataclass(frozen=True)
 class SentEmail:
-    """An e-mail that was sent to a user."""
+    """An e-mail that was sent to a user. The download of a user's own data publishes these field names."""
 
     account_id: str
     day: date
     subject: str
     text: str
     sent_at: datetime
-    frequency: EmailFrequency
+    rhythm: EmailFrequency
     """Whether it was a morning e-mail or an immediate one."""
     refusal: str = ""
     """The SMTP error, if the mail server rejected it."""
-    covered_ids: tuple[str, ...] | None = None
+    reported: tuple[str, ...] | None = None
     """The ids of the tasks and notices that the e-mail covers; None if an older version sent it."""
 
     @property

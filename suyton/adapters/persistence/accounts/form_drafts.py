@@ -41,11 +41,15 @@ class DraftEdit:
 
 @dataclass(frozen=True)
 class FormDraft:
+    """A form that was not sent yet. The download of a user's own data publishes these field names."""
+
     account_id: str
-    page_url: str
+    place: str
+    """The URL of the form's page."""
     act: str
     title: str
-    field_values: FormFieldValues
+    typed: FormFieldValues
+    """The submitted values, as (field name, value)."""
     papers: tuple[DocumentReference, ...]
     """The files that were uploaded with the form."""
     saved_at: datetime

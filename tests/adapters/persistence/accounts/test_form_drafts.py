@@ -20,7 +20,7 @@ PAPER = DocumentReference(
 
 def draft(page_url: str = "/nominations/a", text: str = "Thiếu", **more: str | datetime) -> FormDraft:
     fields = {"account_id": "so-y-te", "act": "resubmit", "title": "Sở Y tế", "saved_at": NOW} | more
-    return FormDraft(page_url=page_url, field_values=(("reason", text),), papers=(PAPER,), **fields)  # type: ignore[arg-type]
+    return FormDraft(place=page_url, typed=(("reason", text),), papers=(PAPER,), **fields)  # type: ignore[arg-type]
 
 
 def test_a_later_form_draft_replaces_the_earlier_one(database):
@@ -28,7 +28,7 @@ def test_a_later_form_draft_replaces_the_earlier_one(database):
     form_drafts.save_draft(draft())
     form_drafts.save_draft(draft(text="Thiếu biên bản", saved_at=NOW + timedelta(minutes=1)))
     (form_draft,) = form_drafts.list_drafts("so-y-te", NOW, "/nominations/a")
-    assert (form_draft.field_values, form_draft.papers) == (
+    assert (form_draft.typed, form_draft.papers) == (
         (("reason", "Thiếu biên bản"),),
         (PAPER,),
     )  # the minutes are missing
@@ -39,12 +39,12 @@ def test_each_sees_their_own_the_latest_first(database):
     form_drafts.save_draft(draft())
     form_drafts.save_draft(draft("/nominations/b", saved_at=NOW + timedelta(hours=1)))
     form_drafts.save_draft(draft(account_id="so-tu-phap"))
-    assert [form_draft.page_url for form_draft in form_drafts.list_drafts("so-y-te", NOW)] == [
+    assert [form_draft.place for form_draft in form_drafts.list_drafts("so-y-te", NOW)] == [
         "/nominations/b",
         "/nominations/a",
     ]
     form_drafts.delete_draft("so-y-te", "/nominations/b", "resubmit")
-    assert [form_draft.page_url for form_draft in form_drafts.list_drafts("so-y-te", NOW)] == ["/nominations/a"]
+    assert [form_draft.place for form_draft in form_drafts.list_drafts("so-y-te", NOW)] == ["/nominations/a"]
 
 
 def test_an_expired_draft_is_neither_listed_nor_stored(database):
@@ -62,7 +62,7 @@ def test_of_very_many_the_oldest_go(database):
     for number in range(MAX_DRAFTS_PER_ACCOUNT + 2):
         form_drafts.save_draft(draft(f"/nominations/{number}", saved_at=NOW + timedelta(minutes=number)))
     newest = [f"/nominations/{number}" for number in reversed(range(2, MAX_DRAFTS_PER_ACCOUNT + 2))]
-    assert [form_draft.page_url for form_draft in form_drafts.list_drafts("so-y-te", NOW)] == newest
+    assert [form_draft.place for form_draft in form_drafts.list_drafts("so-y-te", NOW)] == newest
     assert len(form_drafts.list_drafts("so-tu-phap", NOW)) == 1
 
 

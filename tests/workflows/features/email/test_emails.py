@@ -232,7 +232,7 @@ def test_what_an_older_version_has_reported_is_not_reported_again(demo_database)
     opt_in_and_notify(demo_database, UNIT, "lan@example.vn")
     post = SmtpMailer(demo_database)
     assert post.deliver(THURSDAY) == 1
-    demo_database.emails.record_sent_email(replace(demo_database.emails.list_sent_emails(UNIT)[0], covered_ids=None))
+    demo_database.emails.record_sent_email(replace(demo_database.emails.list_sent_emails(UNIT)[0], reported=None))
     assert post.deliver(THURSDAY + timedelta(days=1)) == 0
 
 
