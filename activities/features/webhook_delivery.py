@@ -2,11 +2,15 @@
 
 import asyncio
 from datetime import timedelta
+from typing import TYPE_CHECKING
 
 from temporalio import activity
 
 from activities.heartbeat_threads import HEARTBEAT_INTERVAL
-from suyton.ports import SendResult, WebhookSender
+from suyton.ports import SendResult
+
+if TYPE_CHECKING:
+    from suyton.adapters.features.webhooks.sender import HttpWebhookSender
 
 RUN_DURATION = timedelta(minutes=10)
 """How long one activity runs. Each run adds a few events to the workflow's history."""
@@ -15,8 +19,8 @@ IDLE_POLL_INTERVAL = timedelta(seconds=1)
 
 
 class SubscriptionActivities:
-    def __init__(self, courier: WebhookSender) -> None:
-        self._sender = courier
+    def __init__(self, sender: "HttpWebhookSender") -> None:
+        self._sender = sender
 
     @activity.defn
     async def send_events(self, subscription_id: str) -> bool:

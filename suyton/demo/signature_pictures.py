@@ -50,7 +50,7 @@ def render_demo_seal_png() -> bytes:
         for corner, radius in enumerate([0.11, 0.045] * 5)
     ]
     pen.polygon(star_corners, fill=RED)
-    _draw_demo_watermark(pen, (middle, side * 0.56), 3, RED)
+    _draw_demo_watermark(pen, (middle, side * 0.56), height_mm=3, colour=RED)
     return _encode_png(picture)
 
 

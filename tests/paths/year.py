@@ -41,7 +41,7 @@ async def begun_with_a_plan(office: Office) -> None:
     nomination = await office.propose(FIRST_UNIT)
     await office.score_units()
     await office.put_to_vote(nomination)
-    line = office.round.line(FIRST_UNIT)
+    line = office.round.get_unit_score(FIRST_UNIT)
     assert line.registration is not None
     assert line.registration.award_ids == (MERIT,)
     assert line.final_score == 98

@@ -74,7 +74,7 @@ async def test_a_round_that_goes_on_as_new_still_knows_its_table_and_sheets(dev_
         described = await office.client.get_workflow_handle(office.round_chain).describe()
         assert described.run_id not in office.started, "another run holds the case by now"
         round_ = office.round
-        assert round_.line(first).cross_score == Decimal("98.0")
+        assert round_.get_unit_score(first).cross_score == Decimal("98.0")
         assert len(sqlite_database.case_queries.get_score_sheets_by_hash(round_)) == len(office.units) + 1
 
 

@@ -16,14 +16,13 @@ from api.pages.home.user_tasks import (
     list_user_todos,
     load_led_blocs,
 )
-from api.pages.rounds.next_steps import FRESH_BALLOT_ACT
 from api.pages.rounds.score_adoption import name_score_draft
 from api.pages.rounds.user_permissions import has_award_left_to_propose
 from suyton.adapters.persistence.accounts.form_drafts import FormDraft
 from suyton.adapters.persistence.queries.nomination_filters import NominationFilter
 from suyton.adapters.persistence.queries.nomination_queries import CaseIndexRow, Facet, sort_urgent_first
 from suyton.adapters.persistence.queries.task_queue import Todo
-from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.roles_and_permissions import Role
 from suyton.domain.round.ballot import has_missed_ballot
 from suyton.domain.round.procedure import RoundAct
@@ -131,7 +130,7 @@ def _map_report_urls(led_blocs: LedBlocs) -> dict[tuple[str, str], str]:
     return {
         (round_.chain, RoundAct.REPORT.value): f"/rounds/{round_.id}?report=1#report_round"
         for round_, step in led_blocs.next_steps
-        if step and step.act == FRESH_BALLOT_ACT
+        if step and step.act == NominationAct.PLACE_ON_FRESH_BALLOT
     }
 
 

@@ -113,7 +113,7 @@ def _build_ranked_rows(
 
     def build_candidate_row(unit_id: str, nomination: Nomination | None = None) -> SlateRow:
         exclusion = find_ballot_exclusion_reason(round_, nomination, rulebook) if nomination and rulebook else None
-        return SlateRow(round_.line(unit_id), ranks_by_unit.get(unit_id, 0), nomination, exclusion)
+        return SlateRow(round_.get_unit_score(unit_id), ranks_by_unit.get(unit_id, 0), nomination, exclusion)
 
     nomination_ids = {case.id for case in nominations}
     listed_unit_ids = {case.unit_id for case in nominations}

@@ -22,8 +22,6 @@ from suyton.domain.round.scores import (
 from suyton.domain.round.state import BlocRound
 from suyton.domain.task import Task
 
-FRESH_BALLOT_ACT = NominationAct.PLACE_ON_FRESH_BALLOT
-
 
 @dataclass(frozen=True)
 class RoundLink:
@@ -44,7 +42,9 @@ def find_next_step(ctx: PageContext, round_: BlocRound) -> RoundLink | None:
         return next((link for link in _list_scoring_links(ctx, round_) if link.is_awaited), None)
 
     scope_id = build_bloc_year_scope(round_.bloc_id, round_.year)
-    fresh_ballot_tasks = [task for task in ctx.user_tasks if (task.act, task.scope_id) == (FRESH_BALLOT_ACT, scope_id)]
+    fresh_ballot_tasks = [
+        task for task in ctx.user_tasks if (task.act, task.scope_id) == (NominationAct.PLACE_ON_FRESH_BALLOT, scope_id)
+    ]
     # An invitation to propose holds up nobody, so it takes its turn among the other tasks.
     tasks = [task for task in ctx.user_tasks if task.subject == round_.chain and task.act != NominationAct.PROPOSE]
     if fresh_ballot_tasks and round_.stage in STAGES_WITH_RESULT:
@@ -96,7 +96,7 @@ def _list_scoring_links(ctx: PageContext, round_: BlocRound) -> Iterator[RoundLi
         yield _build_table_link(ctx, round_, is_awaited=is_scoring_method_open(round_))
         yield link(RoundAct.ASSIGN_CHECKS, "/checks", round_.table is not None and are_checks_unassigned(round_))
 
-    for unit_score in map(round_.line, own_unit_ids):
+    for unit_score in map(round_.get_unit_score, own_unit_ids):
         is_missing = unit_score.self_score is None
         yield link_unit(
             RoundAct.SUBMIT_SELF_SCORE, unit_score, is_missing, "" if is_missing else ctx.say("page.round.rescore")

@@ -95,7 +95,7 @@ def render_score_sheet(
 ) -> Response:
     round_ = ctx.get_visible_round(round_id)
     redisplayed_form = ctx.redisplayed_form
-    unit_score = round_.line(unit_id)
+    unit_score = round_.get_unit_score(unit_id)
     table = get_score_table(round_)
     own_unit_ids = list_own_member_units(ctx, round_)
     cells = build_score_grid(ctx, round_).list_unit_cells(unit_score)
@@ -189,7 +189,7 @@ def parse_sheet_form(
     unreadable_fields = {error.field for error in form_errors}
     rule_errors = (
         _build_criterion_form_error(ctx, error)
-        for error in _validate_sheet_lines(table, lines, form, round_.line(unit_id))
+        for error in _validate_sheet_lines(table, lines, form, round_.get_unit_score(unit_id))
     )
     form_errors += [error for error in rule_errors if error.field not in unreadable_fields]
 

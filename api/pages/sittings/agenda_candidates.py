@@ -1,4 +1,4 @@
-"""The rules of a sitting's agenda, and the waiting nominations that fit it."""
+"""The waiting nominations that the forms offer for a sitting's agenda."""
 
 from collections.abc import Sequence
 from functools import partial

@@ -331,7 +331,7 @@ def _build_question_error(entry: SpreadsheetEntry, column: Column, question: Que
             others=", ".join(other_meanings),
             last=last_meaning,
         )
-    return entry.build_cell_error(column.id, column.not_understood, given=question.text, heading=column.heading)
+    return entry.build_cell_error(column.id, column.unreadable_message_key, given=question.text, heading=column.heading)
 
 
 def _list_texts_around_names(cell: str, names: Sequence[str]) -> list[tuple[str, str]]:

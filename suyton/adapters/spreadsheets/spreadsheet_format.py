@@ -54,7 +54,7 @@ class Column:
     """Guesses the code of a text that is not a choice; returns "" if it cannot tell."""
     parse: Callable[[str], Reading] | None = None
     """Reads a text, in place of the choices and `guess`."""
-    not_understood: str = "cell_fault.no_choice"
+    unreadable_message_key: str = "cell_fault.no_choice"
     """The wording key of the error for a text that is not understood."""
     ambiguity_message_key: str = ""
     """The wording key to use instead if the text has several meanings, which it gets as `others` and `last`."""

@@ -65,8 +65,8 @@ def _announce_changed_members(before: BlocRound, step: Step[BlocRound]) -> Itera
         "members_changed",
         _address_units(after.voters),
         step,
-        leader=after.line(after.leader_unit_id).unit_name,
-        deputy=after.line(after.deputy_unit_id).unit_name,
+        leader=after.get_unit_score(after.leader_unit_id).unit_name,
+        deputy=after.get_unit_score(after.deputy_unit_id).unit_name,
         count=str(len(after.scores)),
     )
 

@@ -44,9 +44,9 @@ def change_members(
         "departed": "; ".join(unit_score.unit_name for unit_score in departed_members),
     }
     if bloc_year.leader_unit_id != round_.leader_unit_id:
-        details["new_leader"] = after.line(bloc_year.leader_unit_id).unit_name
+        details["new_leader"] = after.get_unit_score(bloc_year.leader_unit_id).unit_name
     if bloc_year.deputy_unit_id != round_.deputy_unit_id:
-        details["new_deputy"] = after.line(bloc_year.deputy_unit_id).unit_name
+        details["new_deputy"] = after.get_unit_score(bloc_year.deputy_unit_id).unit_name
     return Change(after, drop_empty_values(details))
 
 

@@ -168,7 +168,7 @@ class ScoredChange(Change[BlocRound]):
 
 def apply_self_score(round_: BlocRound, scale: Scale, filled_sheet: FilledSheet) -> ScoredChange:
     """Apply a self-score. Changed points void the earlier cross-check."""
-    unit_score = round_.line(filled_sheet.unit_id)
+    unit_score = round_.get_unit_score(filled_sheet.unit_id)
     sheet_score = scale.validate_and_score(SheetKind.SELF, unit_score, unit_score.unit_id, filled_sheet)
     if (unit_score.self_score, unit_score.self_sheet) != (sheet_score.total, sheet_score.sheet_hash_and_points):
         unit_score = replace(
@@ -192,18 +192,18 @@ def apply_cross_check(
 
     The days on which units ended decide who may check. They are not stored, since a merger may still be taken back.
     """
-    round_.line(by_unit_id)  # raises NotAMember
+    round_.get_unit_score(by_unit_id)  # raises NotAMember
     unit_ids_by_role = {Role.BLOC_LEADER: round_.leader_unit_id, Role.BLOC_DEPUTY: round_.deputy_unit_id}
     if unit_ids_by_role.get(role, by_unit_id) != by_unit_id:
         raise errors.NotAuthorised(act=RoundAct.CROSS_CHECK_SCORE.value, roles=Role.UNIT_OFFICER.value)
 
-    unit_score = round_.line(filled_sheet.unit_id)
+    unit_score = round_.get_unit_score(filled_sheet.unit_id)
     if by_unit_id == unit_score.unit_id:
         raise errors.OwnScore(unit=unit_score.unit_name)
     round_today = round_.with_endings(end_days_by_unit_id)
-    checker_id = _find_sole_checker_id(round_today, round_today.line(unit_score.unit_id))
+    checker_id = _find_sole_checker_id(round_today, round_today.get_unit_score(unit_score.unit_id))
     if checker_id and by_unit_id not in {checker_id, unit_score.checker}:
-        raise errors.CheckedByAnother(unit=unit_score.unit_name, by=round_.line(checker_id).unit_name)
+        raise errors.CheckedByAnother(unit=unit_score.unit_name, by=round_.get_unit_score(checker_id).unit_name)
     if unit_score.self_score is None:
         raise errors.ScoreMissing(
             units=errors.ListFact([unit_score.unit_name]), unit_ids=errors.ListFact([unit_score.unit_id])
@@ -220,7 +220,7 @@ def apply_cross_check(
 def check_not_own_score(round_: BlocRound, unit_id: str, actor: Actor, at: datetime) -> None:
     """Raise OwnScore if the actor also acts for the checked unit: as its officer, a substitute or its parent."""
     if limit_actor_to_round(actor, round_, at).holds(Role.UNIT_OFFICER, unit_id, at):
-        raise errors.OwnScore(unit=round_.line(unit_id).unit_name)
+        raise errors.OwnScore(unit=round_.get_unit_score(unit_id).unit_name)
 
 
 def may_cross_check(round_: BlocRound, unit_score: ScoreLine, by_unit_id: str) -> bool:
@@ -279,7 +279,7 @@ def adopt_final_scores(
 
     ``reason`` is that of the whole adoption.
     """
-    sheets_by_unit_id = {round_.line(sheet.unit_id).unit_id: sheet for sheet in final_sheets}
+    sheets_by_unit_id = {round_.get_unit_score(sheet.unit_id).unit_id: sheet for sheet in final_sheets}
     omitted_members = [unit_score for unit_score in round_.voters if unit_score.unit_id not in sheets_by_unit_id]
     if omitted_members and at < round_.scores_due_at:
         raise errors.ScoreMissing(
@@ -318,7 +318,7 @@ def correct_final_scores(
     scores_by_unit_id = {}
     change_notes = []
     for final_sheet in final_sheets:
-        unit_score = round_.line(final_sheet.unit_id)
+        unit_score = round_.get_unit_score(final_sheet.unit_id)
         # Put the adopted score in the self-score's field, so that the correction is compared with it.
         adopted_unit_score = replace(
             unit_score.unscored, self_score=unit_score.final_score, self_sheet=unit_score.final_sheet
@@ -346,7 +346,7 @@ def with_earlier_reasons(before: BlocRound, corrected_round: BlocRound) -> BlocR
     """Keep why the conference changed each score, since a correction's reason only says what was wrong with it."""
     unit_scores = []
     for unit_score in corrected_round.scores:
-        reason = add_reason(before.line(unit_score.unit_id).final_reason, unit_score.final_reason)
+        reason = add_reason(before.get_unit_score(unit_score.unit_id).final_reason, unit_score.final_reason)
         unit_scores.append(replace(unit_score, final_reason=reason))
     return replace(corrected_round, scores=tuple(unit_scores))
 
@@ -362,7 +362,7 @@ def _apply_final_scores(
     sheets = []
     above_check_notes = []
     for unit_id, (final_sheet, sheet_score) in sheets_and_scores_by_unit_id.items():
-        unit_score = round_.line(unit_id)
+        unit_score = round_.get_unit_score(unit_id)
         adopted_unit_score = replace(
             unit_score,
             final_score=sheet_score.total,
@@ -386,7 +386,7 @@ def _apply_final_scores(
 
     if round_.table:
         for unit_id, rank in rank_units_with_tie_break(round_.scores, round_.table, rulebook).items():
-            round_ = with_unit_scores(round_, replace(round_.line(unit_id), place=rank))
+            round_ = with_unit_scores(round_, replace(round_.get_unit_score(unit_id), place=rank))
             details[f"{unit_id}:place"] = str(rank)
 
     details |= drop_empty_values(extra_details | {ABOVE_CHECK_FACT: "; ".join(above_check_notes)})

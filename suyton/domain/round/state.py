@@ -223,7 +223,7 @@ class BlocRound:
     def find_line(self, unit_id: str) -> ScoreLine | None:
         return next((unit_score for unit_score in self.scores if unit_score.unit_id == unit_id), None)
 
-    def line(self, unit_id: str) -> ScoreLine:
+    def get_unit_score(self, unit_id: str) -> ScoreLine:
         """Return a member unit's scores, or raise NotAMember."""
         if unit_score := self.find_line(unit_id):
             return unit_score
@@ -423,7 +423,7 @@ def check_may_propose(round_: BlocRound, unit_id: str, award_id: str = "", nomin
         NotAMember: the unit does not belong to the bloc in this year.
         WrongStage: scoring has not begun, or the bloc votes, has voted or has reported.
     """
-    round_.line(unit_id)  # raises NotAMember
+    round_.get_unit_score(unit_id)  # raises NotAMember
     for candidate in list_awaited_candidates(round_):
         is_same_case = award_id in {"", candidate.award_id} and nomination_id in {"", candidate.nomination_id}
         if candidate.unit_id == unit_id and is_same_case:

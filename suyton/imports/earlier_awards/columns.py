@@ -127,10 +127,9 @@ class HistoryFormat:
         fields_by_column: Mapping[int, str],
         title_values: Mapping[str, str],
     ) -> dict[int, str]:
-        addresses = self._find_addresses_beside_workplaces(header, samples_by_column, fields_by_column)
-        return guess_fact_columns(header, samples_by_column, fields_by_column, title_values) | dict.fromkeys(
-            addresses, IGNORED
-        )
+        address_columns = self._find_addresses_beside_workplaces(header, samples_by_column, fields_by_column)
+        fact_fields_by_column = guess_fact_columns(header, samples_by_column, fields_by_column, title_values)
+        return fact_fields_by_column | dict.fromkeys(address_columns, IGNORED)
 
     def _find_addresses_beside_workplaces(
         self, header: Header, samples_by_column: Mapping[int, Sequence[str]], fields_by_column: Mapping[int, str]
@@ -246,7 +245,7 @@ class HistoryFormat:
                 width=10,
                 is_needed=True,
                 parse=self._read_years,
-                not_understood="cell_fault.no_past_year",
+                unreadable_message_key="cell_fault.no_past_year",
                 ambiguity_message_key="cell_fault.which_year",
                 asks_if_empty=True,
                 lists_values=True,
@@ -260,7 +259,7 @@ class HistoryFormat:
                 width=44,
                 choices=self._award_texts.choices,
                 parse=self._award_texts.read,
-                not_understood="cell_fault.no_own_award",
+                unreadable_message_key="cell_fault.no_own_award",
                 keeps_other_texts=True,
                 column_patterns=ColumnPatterns(
                     award_pattern,
@@ -340,7 +339,7 @@ class HistoryFormat:
                 "decided_on",
                 self._format_heading("decided_on"),
                 parse=partial(read_day, earliest=date(FIRST_YEAR, 1, 1), latest=self._ctx.today),
-                not_understood="cell_fault.no_past_day",
+                unreadable_message_key="cell_fault.no_past_day",
                 has_dates=True,
                 column_patterns=ColumnPatterns(
                     _DECISION_DATE_HEADING,

@@ -124,7 +124,7 @@ def list_personal_columns(ctx: ColumnContext, name_field: str) -> list[Column]:
         "birth",
         ctx.say("list.birth"),
         parse=partial(read_birth, today=ctx.today),
-        not_understood="cell_fault.no_birth",
+        unreadable_message_key="cell_fault.no_birth",
         column_patterns=ColumnPatterns(_BIRTH, parts="(ngày|tháng|năm) sinh", has_subheadings=True),
         has_dates=True,
         shown_under=name_field,
@@ -167,7 +167,7 @@ def build_subject_kind_column(ctx: ColumnContext, choices: Mapping[str, str], na
         ctx.say("list.subject_kind"),
         choices=choices,
         guess=partial(_guess_subject_kind, choices.values()),
-        not_understood="cell_fault.no_subject_kind",
+        unreadable_message_key="cell_fault.no_subject_kind",
         column_patterns=ColumnPatterns(
             _SUBJECT_KIND_HEADING,
             recognize=nominee_cell_parsing.read_subject_kind_label,

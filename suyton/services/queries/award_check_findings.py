@@ -21,7 +21,10 @@ def load_findings(
     *,
     is_shown: bool = True,
 ) -> dict[str, tuple[Finding, ...]]:
-    """Map the id of each case in the reader's province to its findings. Only the central offices get any."""
+    """Map the id of each case in the reader's province to its findings. Only the central offices get any.
+
+    ``decisions`` are those that name the cases. With ``is_shown``, the reading of a disciplinary measure is logged.
+    """
     readable_cases = [case for case in cases if reader.visibility.can_read_whole_province(case.province_id)]
     findings_by_case_id = (
         database.award_checks.map_findings(readable_cases, reader.at, decisions) if readable_cases else {}

@@ -114,7 +114,7 @@ async def test_verify_reports_a_flag_that_went_to_a_unit_which_does_not_lead(blo
     assert list_false_leaders() == []
     with Session(own_province.database.engine) as session, session.begin():
         row = session.get(RoundRow, get_id(bloc.path))
-        row.state = with_unit_scores(row.state, replace(row.state.line(UNIT), final_score=Decimal(98)))
+        row.state = with_unit_scores(row.state, replace(row.state.get_unit_score(UNIT), final_score=Decimal(98)))
     assert list_false_leaders() == [f"nomination:{get_id(former)}"]
 
 

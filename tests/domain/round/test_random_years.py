@@ -34,7 +34,7 @@ def copy_bloc(bloc):
 
 def leads(bloc, unit):
     """Judge the lead without the product's function."""
-    own = bloc.round.line(unit).final_score
+    own = bloc.round.get_unit_score(unit).final_score
     return all(own >= line.final_score for line in bloc.round.voters)
 
 

@@ -33,7 +33,7 @@ def test_a_province_may_want_a_plan_before_the_scores():
 
 def test_a_unit_registers_for_itself_what_the_province_gives():
     aims = Register(OFFICER, UNIT, (MERIT, MERIT), "100%")
-    registered = apply_request(launch_year(), aims, RULES, FEBRUARY).state.line(UNIT).registration
+    registered = apply_request(launch_year(), aims, RULES, FEBRUARY).state.get_unit_score(UNIT).registration
     assert registered is not None
     assert registered.award_ids == (MERIT,)
     with pytest.raises(NotAuthorised):

@@ -103,6 +103,7 @@ class HttpWebhookSender:
         return cls(database, settings.public_url, http_sender, secret_cipher)
 
     async def send(self, subscription_id: str) -> SendResult:
+        """Send all events not yet marked as sent. Async, so that a slow receiver does not tie up a thread."""
         receiver = await run_in_threadpool(self._load_active_receiver, subscription_id)
         if receiver is None:
             return SendResult.OVER

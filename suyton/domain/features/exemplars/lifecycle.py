@@ -42,7 +42,7 @@ def build_exemplar_award(case: Nomination, decision: Decision | None, round_: Bl
     if round_ is None or case.honoured_id != case.unit_id:
         return award
     rank = compute_unit_ranks(round_.scores).get(case.unit_id, 0)
-    return replace(award, score=round_.line(case.unit_id).final_score, place=rank)
+    return replace(award, score=round_.get_unit_score(case.unit_id).final_score, place=rank)
 
 
 def build_new_exemplar(case: Nomination, award: ExemplarAward, at: datetime) -> Exemplar:

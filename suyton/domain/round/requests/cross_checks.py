@@ -27,8 +27,8 @@ class AssignChecks(OnRound):
     def apply_change(self, case: BlocRound, act: Act, rulebook: Rulebook) -> Change[BlocRound]:
         checkers_by_unit_id = {check.unit_id: check.by_unit_id for check in self.checks}
         for unit_id, by_unit_id in checkers_by_unit_id.items():
-            unit_score = case.line(unit_id)
-            if case.line(by_unit_id) == unit_score:
+            unit_score = case.get_unit_score(unit_id)
+            if case.get_unit_score(by_unit_id) == unit_score:
                 raise errors.OwnScore(unit=unit_score.unit_name)
 
         unit_scores = (
@@ -71,7 +71,7 @@ class DisputeCheck(OnRound):
 
     def apply_change(self, case: BlocRound, act: Act, rulebook: Rulebook) -> Change[BlocRound]:
         """Record a unit's dispute of a cross-check that changed its points, replacing one on the same criterion."""
-        unit_score = case.line(self.unit_id)
+        unit_score = case.get_unit_score(self.unit_id)
         disputable_codes = {
             "",
             *(criterion.code for criterion in score_table.list_cross_check_changes(case.table, unit_score)),

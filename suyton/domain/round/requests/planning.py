@@ -60,7 +60,7 @@ class Register(OnRound):
             if award_id not in list_yearly_unit_merit_awards(rulebook):
                 raise errors.AwardNotATarget(award=award_id)
         registration = Registration(award_ids, self.targets, act.at)
-        after = with_unit_scores(case, replace(case.line(self.unit_id), registration=registration))
+        after = with_unit_scores(case, replace(case.get_unit_score(self.unit_id), registration=registration))
         return Change(after, {"unit": self.unit_id, "aims": ", ".join(award_ids)})
 
 
