@@ -151,7 +151,7 @@ class WaitLists:
                     waits_for=self._find_visible_awaited_chain(case, wait),
                     since=wait.since,
                     ended_at=wait.end.at if wait.end else None,
-                    paper_date=wait.paper_date,
+                    paper_date=wait.paper_date if self._may_know_paper(case, wait) else None,
                     due_at=wait.due_at,
                     working_days=wait.count_working_days(now, get_rulebook(case.province_id)),
                     late=None if wait.inherits_delay else wait.is_late(now),
@@ -181,6 +181,10 @@ class WaitLists:
     def _may_know(self, case: WaitingCase, holder: RecordedTask | Entry) -> bool:
         may_read_unit = may_read_unit_data(self.visibility, case.unit_id)
         return may_see_task(holder, may_read_unit=may_read_unit, agency_ids=self.visibility.agency_ids)
+
+    def _may_know_paper(self, case: WaitingCase, wait: Wait) -> bool:
+        """Return False for the dates of another unit's papers, such as the council's minutes on its nomination."""
+        return wait.start.case_type != "nomination" or may_read_unit_data(self.visibility, case.unit_id)
 
     def _find_visible_awaited_chain(self, case: WaitingCase, wait: Wait) -> str | None:
         chain = None if wait.task else find_awaited_chain(wait, case.round_id)

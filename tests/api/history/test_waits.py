@@ -17,7 +17,7 @@ from suyton.domain.nomination.outcomes_and_incidents import HoldCause, HoldConcl
 from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.nomination.receipt_date import Beginning
 from suyton.domain.nomination.transitions import apply_nomination_act
-from suyton.domain.roles_and_permissions import SYSTEM_ACTOR, Role
+from suyton.domain.roles_and_permissions import SYSTEM_ACTOR, Appointment, Role
 from suyton.domain.round.requests import ExtendScoring
 from suyton.domain.rules.award_rules import Station
 from suyton.domain.sitting.requests import EnterPaperCount, Postpone
@@ -222,8 +222,9 @@ async def test_a_draft_that_is_typed_in_after_its_signature_counts_on_the_papers
     assert [row["ended_on"] for row in exceptions if row["chain"] == case.chain] == [signed_on] * len(late_stages)
 
 
-async def test_a_past_sitting_counts_on_the_day_of_its_minutes_unless_they_are_annulled(office, auditor):
-    case = office.pass_appraisal(office.propose(route=(Station.APPRAISAL, Station.COUNCIL, Station.DECISION)))
+async def test_a_past_sitting_counts_on_the_day_of_its_minutes_unless_they_are_annulled(office, auditor, client):
+    route = Station.APPRAISAL, Station.COUNCIL, Station.DECISION
+    case = office.pass_appraisal(office.propose(round_id="2024.vhxh", route=route))
     office.move_to(3, 2)
     _, (case,) = office.convene("s-1", [case])
     case = record_result(office, case, NominationAct.RECOMMEND, paper_count=build_time(1, 12).isoformat())
@@ -232,6 +233,8 @@ async def test_a_past_sitting_counts_on_the_day_of_its_minutes_unless_they_are_a
         ("awaiting_council", "2026-01-12", False),
         ("in_council", "2026-01-12", None),
     ]
+    other_unit = await sign_in_client(client, "so-van-hoa")
+    assert {wait["paper_date"] for wait in await other_unit.read_list("/waits", nomination_id=case.id)} == {None}
 
     office.record_nomination_act(case, NominationAct.ANNUL_PAPER_VOTE, office.build_act(office.actor(OFFICE), "Nhầm"))
     assert (await auditor.read_list("/waits", nomination_id=case.id))[1]["late"]
@@ -270,6 +273,19 @@ async def test_the_centre_reads_which_officer_had_the_dossier_when_its_deadline_
     ]
     units_waits = await (await sign_in_client(client, UNIT)).read_list("/waits", nomination_id=case.id)
     assert pick(units_waits[:1], "account_id", "working_days", "late") == [(None, 23, True)]
+
+
+async def test_an_officer_who_leaves_without_a_successor_is_not_late_afterwards(office, auditor):
+    case = office.propose()
+    term = Appointment(Role.STANDING_OFFICER, OFFICE, build_time(1, 1), valid_to=build_time(1, 7))
+    office.database.accounts.add_appointment(REVIEWER, term)
+    officer = office.actor(REVIEWER)
+    office.database.casework.set_officer(case, officer, "", office.build_act(officer))
+    office.move_to(2, 4)
+    office.pass_appraisal(case)
+
+    waits = await auditor.read_list("/waits", nomination_id=case.id)
+    assert pick(waits[:2], "account_id", "working_days", "late") == [(REVIEWER, 2, False), (None, 21, True)]
 
 
 async def test_only_the_signer_who_missed_the_deadline_is_late_and_not_the_one_who_takes_over(office, auditor):
@@ -419,7 +435,7 @@ async def test_attendance_is_in_time_on_the_whole_day_of_the_sitting(office, aud
 
 
 @pytest.mark.parametrize(("day_of_vote", "is_late"), [(6, False), (7, True)])
-async def test_a_sitting_on_paper_counts_on_the_day_of_its_minutes(office, auditor, day_of_vote, is_late):
+async def test_a_sitting_on_paper_counts_on_the_day_of_its_minutes(office, auditor, client, day_of_vote, is_late):
     sitting = convene_for_nine_o_clock(office)
     office.move_to(1, 14)
     present = tuple(seat.account_id for seat in sitting.seats)
@@ -430,6 +446,8 @@ async def test_a_sitting_on_paper_counts_on_the_day_of_its_minutes(office, audit
     office.record_request(sitting, count)
     assert pick(await auditor.read_list("/waits", case=sitting.chain), "act", "late")[0] == ("record_presence", is_late)
     assert len(await auditor.read_list("/history", tag="process:deadline:missed")) == is_late
+    page = await open_as(client, "kiem-toan", f"/exceptions?year={YEAR}&kind=late")
+    assert ("đã để quá hạn" in page.words) == is_late  # "missed it"
 
 
 async def test_the_timeliness_report_gives_medians_and_counts_a_late_stay_that_was_also_held(office, auditor):

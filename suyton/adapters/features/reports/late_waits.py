@@ -5,8 +5,8 @@ from datetime import date, datetime
 from operator import attrgetter
 from typing import NamedTuple
 
-from sqlalchemy import CompoundSelect, select
-from sqlalchemy.orm import Session, aliased
+from sqlalchemy import ColumnElement, CompoundSelect, ScalarSelect, select
+from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.history.wait_reading import read_waits
 from suyton.adapters.persistence.tables.audit_log import ChainRow
@@ -33,12 +33,9 @@ _late_waits_by_hashes: dict[tuple[str, str | None], list[LateWait]] = {}
 
 def read_late_waits(session: Session, chains_query: CompoundSelect[str]) -> dict[str, list[LateWait]]:
     """Map the selected cases to their late waits, in the order of their ends."""
-    task_head = aliased(ChainRow)
-    heads_query = (
-        select(ChainRow.chain, ChainRow.hash, task_head.hash)
-        .outerjoin(task_head, task_head.chain == TASK_CHAIN_PREFIX + ChainRow.chain)
-        .where(ChainRow.chain.in_(chains_query))
-    )
+    case_chain = chains_query.subquery().c[0]
+    # Subqueries, because PostgreSQL would scan all chains for a join.
+    heads_query = select(case_chain, _select_last_hash(case_chain), _select_last_hash(TASK_CHAIN_PREFIX + case_chain))
     hashes_by_chain = {chain: (own_hash, task_hash) for chain, own_hash, task_hash in session.execute(heads_query)}
 
     late_waits_by_chain = {}
@@ -51,6 +48,10 @@ def read_late_waits(session: Session, chains_query: CompoundSelect[str]) -> dict
     for chain, waits in read_waits(session, hashes_by_chain.keys() - late_waits_by_chain.keys()).items():
         late_waits_by_chain[chain] = _late_waits_by_hashes[hashes_by_chain[chain]] = _select_late_waits(waits)
     return late_waits_by_chain
+
+
+def _select_last_hash(chain: ColumnElement[str]) -> ScalarSelect[str]:
+    return select(ChainRow.hash).where(ChainRow.chain == chain).scalar_subquery()
 
 
 def _select_late_waits(waits: Iterable[Wait]) -> list[LateWait]:

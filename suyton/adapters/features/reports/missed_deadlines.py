@@ -5,8 +5,8 @@ from dataclasses import dataclass
 from datetime import datetime, timedelta
 from typing import Any
 
-from sqlalchemy import ColumnElement, CompoundSelect, Text, func, literal, or_, select, union_all
-from sqlalchemy.orm import Session
+from sqlalchemy import ColumnElement, CompoundSelect, Text, func, literal, or_, select, union
+from sqlalchemy.orm import Session, aliased
 
 from suyton.adapters.features.reports.late_waits import LateWait, read_late_waits
 from suyton.adapters.persistence.queries.tasks import IS_INVITATION, TASK_COLUMNS, build_task
@@ -117,6 +117,7 @@ def _select_possibly_late_cases(session: Session, scope: SearchScope, period_end
     is_postgresql = session.get_bind().dialect.name == "postgresql"
     utc_due_at = func.timezone("UTC", history.due_at) if is_postgresql else history.due_at
     day_before_period = scope.since.date() - timedelta(days=1)
+    event = aliased(EntryRow)  # `match_chain` reads the audit log too
 
     queries = (
         select(literal("nomination:").concat(history.nomination_id)).where(
@@ -128,8 +129,8 @@ def _select_possibly_late_cases(session: Session, scope: SearchScope, period_end
         select(literal("round:").concat(RoundRow.id)).where(
             or_(RoundRow.state["stage_since"].as_string() >= day_before_period.isoformat(), ~RoundRow.is_closed)
         ),
-        select(func.substr(EntryRow.chain, len(TASK_CHAIN_PREFIX) + 1, type_=Text)).where(
-            EntryRow.tag == DEADLINE_MISSED_TAG, EntryRow.at >= scope.since, EntryRow.at < scope.before
+        select(func.substr(event.chain, len(TASK_CHAIN_PREFIX) + 1, type_=Text)).where(
+            event.tag == DEADLINE_MISSED_TAG, event.at >= scope.since, event.at < scope.before
         ),
     )
-    return union_all(*(query.where(scope.match_chain(query.selected_columns[0])) for query in queries))
+    return union(*(query.where(scope.match_chain(query.selected_columns[0])) for query in queries))
