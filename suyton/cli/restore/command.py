@@ -24,10 +24,9 @@ from suyton.adapters.persistence.schema_revision import is_schema_current
 from suyton.cli.backup import Stores, describe_main_database, print_copied_stores, write_backup_folder
 from suyton.cli.backup_folder import MAIN_DATABASE, BackupFolder
 from suyton.cli.base import command, format_console_message, get_console_language, var_option
+from suyton.cli.confirmation import require_confirmation
 from suyton.cli.restore.carryover import carry_over, print_what_is_not_kept, read_snapshot
 from suyton.process import CannotStart, StateFolder
-
-YES = frozenset({"y", "yes", "c", "có", "co"})
 
 
 @dataclass(frozen=True)
@@ -79,7 +78,8 @@ def restore_backup(stores: Stores, folder: Path, options: RestoreOptions = Resto
 
         click.echo(f"Replaces {describe_main_database(stores)},\nby {backup.read_description()}.")
         if not options.is_confirmed:
-            _require_confirmation("go_on", can_be_undone=not (filled_urls_by_name and options.skip_saving))
+            can_be_undone = not (filled_urls_by_name and options.skip_saving)
+            require_confirmation("console.backup.go_on", is_yes_without_input=can_be_undone)
 
         safety_copy_dir = _save_current_data(
             replace(stores, database_urls=filled_urls_by_name), options.save_to or backup.path.parent, options
@@ -111,20 +111,6 @@ def _check_backup(stores: Stores, backup: BackupFolder, *, without_temporal: boo
         copying.check_backup_fits_database(backup.path / name, url)
 
 
-def _require_confirmation(question_key: str, *, can_be_undone: bool = False) -> None:
-    """Ask the question, and raise CannotStart unless the answer is yes. No input counts as yes if ``can_be_undone``."""
-    try:
-        reply = input(f"{format_console_message(f'console.backup.{question_key}')} ").strip().lower()
-    except (EOFError, OSError):  # nohup makes the input unreadable
-        reply = None
-    if not sys.stdin.isatty():
-        click.echo()  # no terminal has echoed the end of the line
-        if reply is None and can_be_undone:
-            return
-    if reply not in YES:
-        raise CannotStart(cause="not_confirmed" if reply is None else "nothing_changed")
-
-
 def _save_current_data(stores: Stores, folder: Path, options: RestoreOptions) -> Path | None:
     """Back up what is about to be replaced. If not all of it can be saved, go on only with the operator's consent."""
     if options.skip_saving or not stores.database_urls:
@@ -150,7 +136,7 @@ def _save_current_data(stores: Stores, folder: Path, options: RestoreOptions) ->
         click.echo(format_console_message("console.backup.cannot_save", folder=folder, why=failure_reason))
     if not options.is_interactive:
         raise CannotStart(cause="not_saved" if failure_reason else "damaged_not_saved")
-    _require_confirmation("go_on_unsaved" if failure_reason else "go_on_damaged")
+    require_confirmation("console.backup.go_on_unsaved" if failure_reason else "console.backup.go_on_damaged")
     return safety_copy_dir
 
 

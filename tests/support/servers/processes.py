@@ -15,6 +15,7 @@ from pathlib import Path
 import httpx
 
 from suyton.cli.temporal_download import find_or_download_temporal_cli
+from suyton.process import find_free_port
 
 HOME = Path(__file__).parents[3]
 START_SECONDS = 90
@@ -55,6 +56,7 @@ class Processes:
             build_suyton_command(*arguments),
             cwd=HOME,
             env={**os.environ, **self.environ},
+            stdin=subprocess.DEVNULL,
             capture_output=True,
             text=True,
             timeout=STOP_SECONDS + START_SECONDS,
@@ -95,6 +97,22 @@ def manage_processes(folder: Path, environ: Mapping[str, str]) -> Iterator[Proce
         yield started
     finally:
         started.end()
+
+
+@contextmanager
+def serve_demonstration(folder: Path) -> Iterator[str]:
+    """Run the embedded service on ``folder/var`` without its story, and yield its URL. It logs to ``serve.log``."""
+    port = find_free_port()
+    url = f"http://127.0.0.1:{port}"
+    options = ("--var", str(folder / "var"), "--port", str(port), "--no-story", "--lang", "en")
+    with manage_processes(folder, {}) as started:
+        process = started.start("serve", build_suyton_command("serve", *options))
+        try:
+            wait_for_answer(f"{url}/health/ready", expected={"engine": "ok"})
+            yield url
+        finally:
+            process.terminate()  # a killed service would leave its Temporal running
+            process.wait(START_SECONDS)
 
 
 def temporal_server(port: int, database: Path) -> list[str]:
