@@ -53,7 +53,7 @@ async def upload_document(
 ) -> DocumentReference:
     """Upload a file, then send the returned reference with an act. Repeating this is harmless.
 
-    The type is detected from the content, and the name is sanitised (see docs/operations.md).
+    The type is detected from the content, and the name is sanitised.
     """
     async with request.form() as form:
         file = require_form_file(form)

@@ -32,8 +32,8 @@ The ordinary route takes one nomination through its bloc, the council and the si
 this page was loaded, so reload it after an hour.
 """
 DEMONSTRATION = """
-This is a demonstration. Every password and signing `secret` is `{password}`, and the folder `docs/dossier` has sample
-documents. Each section of the ordinary route lists the usernames for its requests. If it lists several, send the
+This is a demonstration. Every password and signing `secret` is `{password}`, and any PDF or photo will do as a
+document. Each section of the ordinary route lists the usernames for its requests. If it lists several, send the
 request once as each of them. A bloc has one round a year, so the examples can be followed once.
 """
 

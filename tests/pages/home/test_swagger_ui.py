@@ -5,12 +5,13 @@
 """
 
 import json
+import re
 
 import pytest
 from jsonschema import Draft202012Validator
 from openapi_spec_validator import validate
 
-from api.web.swagger_examples import EXAMPLE_PAPERS, ROUTE_SECTIONS, TOKEN_PATH
+from api.web.swagger_examples import DEMONSTRATION, EXAMPLE_PAPERS, ROUTE_SECTIONS, TOKEN_PATH
 from suyton.wording import Wording
 from tests.api.callers import API, sign_in_client
 from tests.architecture.source import ROOT
@@ -45,6 +46,11 @@ async def test_every_operation_has_one_of_the_listed_tags_and_no_tag_is_empty(cl
     document = (await client_without_temporal.get("/docs/all.json")).json()
     used = {tuple(operation["tags"]) for operation in list_operations(document)}
     assert used == {(tag["name"],) for tag in document["tags"]}
+
+
+async def test_no_text_names_a_file_that_an_installed_package_lacks(client_without_temporal):
+    shown = (await client_without_temporal.get("/docs/all.json")).text + DEMONSTRATION
+    assert re.findall(r"(?<![/\w])(?:docs|tests|deploy|bench)/[\w./-]+|\w+\.md\b", shown) == []
 
 
 async def test_each_example_of_the_route_fits_its_schema(client_without_temporal):
