@@ -69,5 +69,7 @@ def _select_deeds_of_nominations(
 
     if case_type == "nomination":
         return query.where(id_column.in_(ids))
-    ids_with_one_nomination = select(id_column).where(id_column.in_(ids)).group_by(id_column).having(func.count() == 1)
-    return query.where(id_column.in_(ids_with_one_nomination.correlate(None)))
+    sole_nomination_ids = (
+        select(func.min(NominationRow.id)).where(id_column.in_(ids)).group_by(id_column).having(func.count() == 1)
+    )
+    return query.where(NominationRow.id.in_(sole_nomination_ids.correlate(None)))
