@@ -83,7 +83,7 @@ def services(database_url: str, ballot_keys: FolderKeys) -> Iterator[tuple[Datab
 
 @pytest.fixture
 def raced(services: tuple[Database, Database]) -> Race:
-    services[0].box.open(BALLOT, "open", NOW)
+    services[0].ballot_box.open(BALLOT, "open", NOW)
     outcomes = Race()
     sending = [partial(outcomes.send, services[place % 2], sent) for place, sent in enumerate(build_requests())]
     # Both databases serve those who wait about in the order they came: the closing comes amid.
