@@ -128,6 +128,7 @@ STARTED_BY = {
     "place_on_decision": ("decision.draft",),
     "place_on_fresh_ballot": ("round.open_ballot",),
     "correct": ("decision.correct", "decision.cancel"),
+    "cancel_award": ("decision.cancel",),
     "sign": ("decision.sign", "decision.issue_on_paper"),
     "issue": ("decision.issue", "decision.issue", "decision.number"),
     "annul_entry": ("decision.annul_entry", "decision.decline_annulment"),
