@@ -45,4 +45,5 @@ def test_a_reader_queries_a_case_returns_its_dossier_and_replays_its_history(tmp
     assert f"nomination:{receipt['id']} waits for the standing body" in output
     assert output.count("The stage is now returned") == 2
     assert re.search(r"Replayed \d\d events", output)
+    assert "WorkflowReplayResult" not in output
     assert (nomination["stage"], nomination["revision"]) == ("returned", 2)
