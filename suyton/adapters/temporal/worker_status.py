@@ -47,16 +47,18 @@ class WorkerStatus:
     waits_for_migration: bool = False
 
     def find_problem(self, own_key_ids: Sequence[str], keys_in_use: Collection[str] = ()) -> WorkerProblem | None:
-        """Return why this worker is incompatible with our process (schema, payload keys or version), or None."""
+        """Return why this worker is incompatible with our process (schema, version or payload keys), or None."""
         if self.waits_for_migration:
             return "worker_schema"
+        if parse_version(self.version) < parse_version(VERSION):
+            return "worker_outdated"
         if self.key_ids is not None:
             # The first key of each list is the one that encrypts.
             can_worker_read_ours = {*own_key_ids[:1], *keys_in_use} <= {*self.key_ids}
             can_we_read_its = {*self.key_ids[:1]} <= {*own_key_ids}
             if not can_worker_read_ours or not can_we_read_its:
                 return "worker_keys"
-        return "worker_outdated" if parse_version(self.version) < parse_version(VERSION) else None
+        return None
 
 
 def list_key_ids(client: Client) -> tuple[str, ...]:
