@@ -5,7 +5,7 @@ from datetime import UTC, datetime
 
 import pytest
 
-from suyton.domain.errors import AwardNotATarget, AwardUnknown, NotAuthorised, PlanNeeded
+from suyton.domain.errors import AwardNotATarget, NotAuthorised, PlanNeeded
 from suyton.domain.roles_and_permissions import Role
 from suyton.domain.round.requests import LaunchYear, OpenRound, Register, ReviewYear
 from suyton.domain.round.state import BlocRound
@@ -38,8 +38,10 @@ def test_a_unit_registers_for_itself_what_the_province_gives():
     assert registered.award_ids == (MERIT,)
     with pytest.raises(NotAuthorised):
         apply_request(launch_year(), replace(aims, unit_id=OTHER_UNIT), RULES, FEBRUARY)
-    with pytest.raises(AwardUnknown):
-        apply_request(launch_year(), replace(aims, award_ids=("nobel_prize",)), RULES, FEBRUARY)
+    with pytest.raises(AwardNotATarget):  # a round has the rules of its own awards only
+        apply_request(
+            launch_year(), replace(aims, award_ids=("provincial_emulation_fighter",)), RULES.only([MERIT]), FEBRUARY
+        )
     rules_for_people = replace(RULES, awards=(replace(RULES.award(MERIT), subjects=(SubjectKind.INDIVIDUAL,)),))
     with pytest.raises(AwardNotATarget):
         apply_request(launch_year(), aims, rules_for_people, FEBRUARY)

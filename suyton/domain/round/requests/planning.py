@@ -55,7 +55,7 @@ class Register(OnRound):
         registrations_due_at = case.registrations_due_at
         if registrations_due_at and act.at > registrations_due_at and not self.reason.strip():
             raise errors.ReasonMissing(act=self.act.value)
-        award_ids = tuple(rulebook.award(award_id).id for award_id in dict.fromkeys(self.award_ids))
+        award_ids = tuple(dict.fromkeys(self.award_ids))
         for award_id in award_ids:
             if award_id not in list_yearly_unit_merit_awards(rulebook):
                 raise errors.AwardNotATarget(award=award_id)
