@@ -212,7 +212,8 @@ async def test_a_decisions_tasks_are_for_the_central_offices_of_its_province(reg
     registrar.sign_and_issue(draft)
 
     events, _ = await read_whole_feed(await sign_in("kiem-toan"))
-    (missed,) = (event for event in events if (event["type"], event["case"]) == (DEADLINE_MISSED_TAG, draft.chain))
+    # After office hours, the draft has also missed the deadline that it began with.
+    *_, missed = (event for event in events if (event["type"], event["case"]) == (DEADLINE_MISSED_TAG, draft.chain))
     assert "sign" in summarise([missed])[0][0]
 
     for login in (OTHER_UNIT, "cb-moi-viec"):
