@@ -6,6 +6,7 @@ from itertools import count
 import pytest
 
 from suyton.__main__ import run
+from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.maintenance import backup as copying
 from suyton.adapters.persistence.maintenance.schema_migration import migrate_schema
 from suyton.adapters.rules import RulePacks
@@ -26,6 +27,7 @@ from tests.adapters.persistence import samples
 from tests.adapters.persistence.decisions.paper_entries import on_paper
 from tests.adapters.persistence.samples import ASSIGNMENT, CHAIRMAN, CLERK, LONG_AGO
 from tests.adapters.persistence.signing_walk import to_be_signed
+from tests.environments.database import new_postgres_database
 from tests.environments.province import PASSWORD
 from tests.factories.databases import set_up_province
 from tests.factories.registrar import Registrar
@@ -118,6 +120,15 @@ class Installation:
 
     def can_sign_in(self, login, password=PASSWORD):
         return self.database.credentials.authenticate_by_password(login, password, datetime.now(UTC)) is not None
+
+
+@pytest.fixture
+def postgres_url(postgres_server):
+    """A restore can leave an old schema behind, so these tests do not share the session's database."""
+    with new_postgres_database(postgres_server) as url:
+        with Database.connect(url) as database:
+            database.migrate()
+        yield url
 
 
 @pytest.fixture
