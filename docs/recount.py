@@ -1,9 +1,10 @@
 """Recount a published ballot: ``python recount.py count.json``. Needs only the standard library.
 
 Written from docs/published-count.md alone, as any other program can be. The exit code is 0 if the
-totals match the papers, 1 if they do not, and 2 for an unknown format.
+totals match the papers, 1 if they do not, and 2 if the file is not a count in a known format.
 """
 
+import argparse
 import json
 import sys
 
@@ -112,12 +113,25 @@ def _get_tie_result(rule):
     return "tie_open" if rule.get("tie") == "casting" else "tie_lost"
 
 
-if __name__ == "__main__":
-    with open(sys.argv[1], encoding="utf-8") as file:
-        published_count = json.load(file)
-    if published_count["format"] not in (1, 2, 3):
-        print("This format is unknown; get a newer recount.py.")
-        sys.exit(2)
-    agrees = counted(published_count) == published_count["tally"]["lines"]
+def main():
+    parser = argparse.ArgumentParser(description="Recount a published ballot.")
+    parser.add_argument("file", help="the published count, such as count.json")
+    path = parser.parse_args().file
+
+    try:
+        with open(path, encoding="utf-8") as file:
+            published_count = json.load(file)
+        if published_count["format"] not in (1, 2, 3):
+            parser.error("This format is unknown; get a newer recount.py.")
+        agrees = counted(published_count) == published_count["tally"]["lines"]
+    except OSError as error:
+        parser.error(f"{path} cannot be read: {error.strerror}.")
+    except (ValueError, KeyError, TypeError):
+        parser.error(f"{path} is not a published count; download the count again.")
+
     print("The totals are those of the papers." if agrees else "The totals are WRONG.")
-    sys.exit(0 if agrees else 1)
+    return 0 if agrees else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main())

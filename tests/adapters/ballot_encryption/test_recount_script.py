@@ -31,15 +31,34 @@ COUNTED = runpy.run_path(str(SCRIPT))["counted"]
 def _run_script(folder: Path, count: PublishedCount) -> int:
     file = folder / "count.json"
     file.write_bytes(serialize_published_count(count).encode())
-    # -I and -S: neither this service nor any other package is within its reach.
-    done = subprocess.run([sys.executable, "-I", "-S", SCRIPT, file], capture_output=True, text=True)
+    done = _run_script_on_file(file)
     assert not done.stderr
     return done.returncode
+
+
+def _run_script_on_file(file: Path) -> subprocess.CompletedProcess[str]:
+    # -I and -S: neither this service nor any other package is within its reach.
+    return subprocess.run([sys.executable, "-I", "-S", SCRIPT, file], capture_output=True, text=True)
 
 
 def test_the_script_and_the_command_agree_on_a_true_count_and_on_an_altered_one(tmp_path):
     assert _run_script(tmp_path, build_published_count_from_letters()) == 0
     assert _run_script(tmp_path, with_votes(build_published_count_from_letters(), yes=9)) == 1
+
+
+@pytest.mark.parametrize("content", [b"", b"%PDF-1.7\n\xff", b"[]", b'{"code": "unknown"}', b'{"format": 1}'])
+def test_the_script_gives_no_verdict_on_a_file_that_is_not_a_count(tmp_path, content):
+    file = tmp_path / "count.json"
+    file.write_bytes(content)
+    done = _run_script_on_file(file)
+    assert done.returncode == 2
+    assert "is not a published count" in done.stderr
+
+
+def test_the_script_gives_no_verdict_on_a_missing_file(tmp_path):
+    done = _run_script_on_file(tmp_path / "count.json")
+    assert done.returncode == 2
+    assert "cannot be read" in done.stderr
 
 
 def test_the_worked_example_is_a_published_count_that_holds():
