@@ -22,6 +22,7 @@ PRINTED_DRAFTS = {
     "1.5.0": ("d-98a004f4d6", "2027-01-02"),
     "1.6.0": ("d-7d3411ba00", "2027-01-04"),
     "1.7.0": ("d-7d3411ba00", "2027-01-05"),
+    "2.0.0": ("d-7d3411ba00", "2026-12-22"),
 }
 """By version: a draft that it printed for signing on paper, and the day."""
 MERGED_MEMBER = "so-thong-tin"
@@ -54,6 +55,9 @@ IMPORTED_YEARS = range(2006, 2026)
 """The spreadsheet has one row for each person and year."""
 LAST_DELIVERED_PLACE = 342
 """The receiver answered the next event with 503, so that one awaits its retry."""
+
+# The folder of 2.0.0.
+DRAFT_READ_BY_SIGNER = "d-f9dd0d57fc"
 
 
 def read_workflow(staff, nomination_id):
@@ -198,3 +202,13 @@ def assert_webhooks_have_no_gap(staff, events):
         time.sleep(0.2)
     first_place = min(event["place"] for event in events)
     assert first_place == expected_places[0], f"Event {first_place} was sent again."
+
+
+def assert_draft_read_before_the_upgrade_can_be_signed(staff):
+    """Sign without reading again, although the draft has a warning."""
+    signer = staff.player.site.get_or_sign_in_user(SIGNER)
+    path = f"/decisions/{DRAFT_READ_BY_SIGNER}/signature"
+    assert (
+        signer.post_act(path, idempotency_key="signed-after-the-upgrade", body={"secret": PASSWORD})["stage"]
+        == "signed"
+    )

@@ -20,6 +20,7 @@ RELEASES = {
     "1.5.0": "99601d96",
     "1.6.0": "496a42bc",
     "1.7.0": "d6f54a275",
+    "2.0.0": "09d50ff59",
 }
 """The commit of each version, oldest first. The first two both call themselves 1.0.0."""
 LAST_RELEASE = list(RELEASES)[-1]
