@@ -13,6 +13,7 @@ import worker
 from suyton.__main__ import cli, run
 from suyton.process import CannotStart
 from suyton.settings import SettingsFault
+from suyton.worker_process import run_worker_process
 from tests.architecture.source import ROOT
 from tests.factories.environment import REQUIRED_SETTINGS, STARTUP_SETTINGS
 
@@ -53,7 +54,7 @@ async def start_development_app():
 
 
 def test_a_worker_without_settings_names_them_all_and_make_run(capsys):
-    assert worker.work({}) == 2
+    assert run_worker_process(worker.run, {}) == 2
     message = capsys.readouterr().err
     assert find_missing_settings(message) == {*REQUIRED_SETTINGS, *STARTUP_SETTINGS, "SUYTON_BALLOT_KEYS_DIR"}
     assert "`make run`" in message
@@ -73,7 +74,7 @@ async def test_the_development_app_without_settings_names_them_all_and_make_run(
 
 
 def test_an_operator_who_has_a_database_is_not_sent_to_the_demonstration(capsys):
-    assert worker.work(REQUIRED_SETTINGS) == 2
+    assert run_worker_process(worker.run, REQUIRED_SETTINGS) == 2
     assert "make run" not in capsys.readouterr().err
 
 

@@ -1,15 +1,19 @@
 """The steps and checks for what only some releases left in their folders, which ``test_earlier_folder.py`` lists."""
 
 import time
+from collections import Counter
 from datetime import UTC, datetime
 
 from PIL import Image
-from sqlalchemy import text
+from sqlalchemy import select, text
+from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.tables.audit_log import EntryRow, NoticeRow
 from suyton.client import Suyton
 from suyton.domain.features.history_import.model import PER_RECORD_TAGS
-from tests.compatibility.answers.steps import CLERK, OFFICE, SIGNER, UNITS_BY_BLOC
+from suyton.domain.waits.recorded_tasks import DEADLINE_MISSED_TAG, parse_tasks
+from tests.compatibility.answers.steps import CLERK, OFFICE, SECRETARY, SIGNER, UNITS_BY_BLOC
 from tests.environments.province import PASSWORD
 from tests.support.servers.processes import START_SECONDS
 
@@ -58,6 +62,8 @@ LAST_DELIVERED_PLACE = 342
 
 # The folder of 2.0.0.
 DRAFT_READ_BY_SIGNER = "d-f9dd0d57fc"
+DECISIONS_TO_ISSUE = {"decision:d-862ea639bb", "decision:d-c2dfbf2960"}
+UNOPENED_SITTING = "sitting:s-0ee8abe60a"
 
 
 def read_workflow(staff, nomination_id):
@@ -212,3 +218,36 @@ def assert_draft_read_before_the_upgrade_can_be_signed(staff):
         signer.post_act(path, idempotency_key="signed-after-the-upgrade", body={"secret": PASSWORD})["stage"]
         == "signed"
     )
+
+
+def assert_only_unannounced_deadlines_are_announced(staff):
+    """Wait for the notices to the clerk and to the secretary, whom the release had not told."""
+
+    def list_overdue_subjects(login):
+        notices = staff.player.fetch_json(login, "/notices", page_size=200)["items"]
+        return sorted(notice["subject"] for notice in notices if notice["code"] == "task_overdue")
+
+    give_up_at = time.monotonic() + START_SECONDS
+    while len(list_overdue_subjects(CLERK)) < len(DECISIONS_TO_ISSUE) or not list_overdue_subjects(SECRETARY):
+        assert time.monotonic() < give_up_at
+        time.sleep(0.2)
+    assert list_overdue_subjects(CLERK) == sorted(DECISIONS_TO_ISSUE)
+    assert list_overdue_subjects(SECRETARY) == [UNOPENED_SITTING]
+
+
+def assert_no_deadline_was_announced_twice(database_url):
+    with Database.connect(database_url) as database, Session(database.engine) as session:
+        announcements = [
+            (
+                notice.chain,
+                notice.role,
+                notice.scope_id,
+                notice.account_id,
+                notice.facts.get("act"),
+                notice.facts["until"],
+            )
+            for notice in session.scalars(select(NoticeRow).where(NoticeRow.code.endswith("_overdue")))
+        ]
+        events = session.scalars(select(EntryRow).where(EntryRow.tag == DEADLINE_MISSED_TAG))
+        announcements += [(event.chain, parse_tasks(event.facts["tasks"])[0].due_at) for event in events]
+    assert [announcement for announcement, count in Counter(announcements).items() if count > 1] == []

@@ -3,6 +3,7 @@
 from temporalio.api.enums.v1 import EventType
 
 from suyton.domain.case_messages import MAX_SYNCHRONOUS_LIST_SIZE
+from tests.factories.blanks import MERIT
 from tests.support.office import Office
 
 SIGNALLED = EventType.EVENT_TYPE_SIGNAL_EXTERNAL_WORKFLOW_EXECUTION_INITIATED
@@ -10,6 +11,7 @@ SIGNALLED = EventType.EVENT_TYPE_SIGNAL_EXTERNAL_WORKFLOW_EXECUTION_INITIATED
 
 async def long_list(office: Office) -> None:
     """Round, sitting and decision send their signals in batches, each once, before they end."""
+    office.rulebook = office.rulebook.only([MERIT])  # or the round would await a nomination for the flag
     office.change_ballot_rules("bloc_ballot", quota=None)
     await office.open_round()
     unit = office.units[0]

@@ -1,13 +1,15 @@
 """Paths of a draft that two bodies review before its signer gets it."""
 
 from datetime import timedelta
+from unittest.mock import patch
 
 import pytest
 
+from suyton.adapters.persistence.decisions import decision_tasks
 from suyton.domain.decision.draft_review import DraftReview, ReviewStep
 from suyton.domain.decision.requests import ClearDraft, ReturnDraft, WordMerit
 from suyton.domain.errors import StepMissing
-from suyton.domain.roles_and_permissions import Role
+from suyton.domain.roles_and_permissions import Author, Role
 from tests.paths import over_time
 from tests.support.office import Office
 from tests.support.people import build_person
@@ -43,10 +45,12 @@ async def cleared_again_after_rewording(office: Office) -> None:
 async def returned_by_a_late_reviewer(office: Office) -> None:
     """Each body is reminded of its own deadline."""
     nomination = await office.create_nomination_at("awaiting_decision")
-    chain = "decision:" + await office.put_in_draft(nomination, review=REVIEW)
-    await office.environment.sleep(timedelta(days=60))
-    await office.send_update(chain, ClearDraft(HEAD))
-    await office.environment.sleep(timedelta(days=60))
+    # The office stores no accounts, and without a reviewer the task would be the standing body's.
+    with patch.object(decision_tasks, "read_reviewers", return_value=[Author("reviewer", in_place_of="")]):
+        chain = "decision:" + await office.put_in_draft(nomination, review=REVIEW)
+        await office.environment.sleep(timedelta(days=60))
+        await office.send_update(chain, ClearDraft(HEAD))
+        await office.environment.sleep(timedelta(days=60))
     for reviewer in (HEAD, CHIEF_OF_OFFICE):
         assert await office.count_notices(reviewer) == {"draft_to_review": 1, "review_reminder": 1, "review_overdue": 1}
 

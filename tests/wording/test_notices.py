@@ -67,7 +67,7 @@ def test_a_notice_names_an_order_whole_and_says_that_it_honours_the_dead():
 def test_a_corrected_number_is_said_to_be_that_of_its_own_document(route, source, words):
     stage = NominationStage.FORWARDED if Station.FORWARDING in route else NominationStage.AWARDED
     case = replace(CASE, route=route, stage=stage, decision_id="d1")
-    about = NominationNotices(case, NOW, Role.CHAIRMAN, case)
+    about = NominationNotices(case, NOW, Role.CHAIRMAN)
     notice, *_ = after(about, ListAct(NominationAct.NOTE_NUMBER, source, "k", decision_number="234/TTr-UBND"))
     assert words in Wording.load().format_message("en", f"notice.{notice.code}", **notice.facts)
 

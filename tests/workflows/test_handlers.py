@@ -1,5 +1,6 @@
-"""Update handlers wait for earlier work, and a workflow waits for its handlers."""
+"""Update handlers wait for earlier work, signals go to the stations, and a workflow waits for its handlers."""
 
+import inspect
 from contextlib import suppress
 from types import SimpleNamespace
 from unittest.mock import AsyncMock, Mock
@@ -17,6 +18,7 @@ from tests.environments.offices import run_office
 from workflows.base import ids
 from workflows.bloc_round import BlocRoundWorkflow
 from workflows.decision import DecisionWorkflow
+from workflows.nomination import NominationWorkflow
 from workflows.sitting import SittingWorkflow
 
 LIST_UPDATES = [
@@ -83,3 +85,35 @@ async def test_a_failed_test_leaves_no_workflow_running(dev_server, sqlite_datab
 
     description = await office.client.get_workflow_handle(office.round_chain).describe()
     assert description.status is WorkflowExecutionStatus.TERMINATED
+
+
+@pytest.mark.slow
+async def test_the_stations_record_the_usual_steps(office, monkeypatch):
+    recorded_steps = []
+    take_signalled_message = NominationWorkflow._take_signalled_message
+
+    async def note_recorder(self, list_act):
+        recorded_steps.append((inspect.currentframe().f_back.f_back.f_code.co_name, list_act.act.name))
+        await take_signalled_message(self, list_act)
+
+    monkeypatch.setattr(NominationWorkflow, "_take_signalled_message", note_recorder)
+    await office.grant_award(await office.create_nomination_at("awaiting_decision"))
+
+    assert recorded_steps == [
+        ("_bloc_votes", "PLACE_ON_SLATE"),
+        ("_bloc_votes", "ACCLAIM"),
+        ("_bloc_votes", "REPORT"),
+        ("_council_reviews", "PLACE_ON_AGENDA"),
+        ("_council_reviews", "RECOMMEND"),
+        ("_vice_chairman_signs", "PLACE_ON_DECISION"),
+        ("_vice_chairman_signs", "AWARD"),
+    ]
+
+
+@pytest.mark.parametrize(("signal", "arguments"), [("vote_tied", [{}]), ("vote_tied", []), ("awarded", [{}])])
+@pytest.mark.slow
+async def test_a_signal_that_cannot_be_decoded_is_dropped(office, signal, arguments):
+    nomination = await office.create_nomination_at("in_appraisal")
+    await office.client.get_workflow_handle(f"nomination:{nomination}").signal(signal, args=arguments)
+    await office.pass_to_council(nomination)
+    assert office.get_stage(nomination) == "awaiting_council"

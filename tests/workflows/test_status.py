@@ -71,7 +71,7 @@ async def test_the_workflows_details_in_temporal_describe_its_stage_in_words(dev
         handle = office.client.get_workflow_handle(f"nomination:{case}")
         details = (await handle.query("__temporal_workflow_metadata")).current_details
         assert "**in_bloc** since" in details
-        assert "Waits for its bloc to endorse it by secret ballot." in details
+        assert "Waits for its bloc's leader to open the ballot." in details
         assert "Last act: `unit:nomination:proposed`" in details
         await office.open_hold(case)
         details = (await handle.query("__temporal_workflow_metadata")).current_details

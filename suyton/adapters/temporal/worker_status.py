@@ -19,10 +19,12 @@ from temporalio.api.workflowservice.v1 import (
     PollWorkflowTaskQueueRequest,
 )
 from temporalio.client import Client
+from temporalio.common import VersioningBehavior, WorkerDeploymentVersion
+from temporalio.worker import WorkerDeploymentConfig
 
 from suyton.adapters.payloads.codec import KEY_ID, AesGcmCodec
 from suyton.adapters.payloads.rules_by_hash import RulesByHashCodec
-from suyton.adapters.temporal import TASK_QUEUE
+from suyton.adapters.temporal import DEPLOYMENT, TASK_QUEUE
 from suyton.adapters.temporal.connection import RPC_LIMIT, TEMPORAL_UNAVAILABLE_ERRORS, Poller, list_pollers
 from suyton.version import VERSION, parse_version
 
@@ -132,3 +134,15 @@ async def sample_keys_in_use(client: Client, started_before: datetime, *, within
                     inputs = event.workflow_execution_started_event_attributes.input.payloads
                     key_ids |= {payload.metadata[KEY_ID].decode() for payload in inputs if KEY_ID in payload.metadata}
     return key_ids
+
+
+def build_deployment_config(version: str) -> WorkerDeploymentConfig:
+    if not version:
+        # Each workflow task then records which release ran it.
+        return WorkerDeploymentConfig(WorkerDeploymentVersion(DEPLOYMENT, VERSION), use_worker_versioning=False)
+    return WorkerDeploymentConfig(
+        WorkerDeploymentVersion(DEPLOYMENT, version),
+        use_worker_versioning=True,
+        # A case outlives many versions, so it upgrades to each new one.
+        default_versioning_behavior=VersioningBehavior.AUTO_UPGRADE,
+    )

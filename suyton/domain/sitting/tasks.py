@@ -50,6 +50,9 @@ def _make_opening_task(sitting: Sitting) -> Task:
         act = SittingAct.ENTER_PAPER_COUNT
     else:
         act = SittingAct.RECORD_PRESENCE
+    if sitting.times_postponed and sitting.meets_at < sitting.stage_since:  # its vote had no result
+        return _make_secretary_task(sitting, act, due_at=None)
+
     # Attendance is recorded once the sitting has begun, so it is in time on that whole day.
     due_at = sitting.attendance_due_at and end_of_day(to_local_date(sitting.attendance_due_at))
     return _make_secretary_task(sitting, act, due_at)

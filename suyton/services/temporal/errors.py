@@ -1,9 +1,11 @@
 """Classifies Temporal errors: the server is unavailable, or the workflow does not exist."""
 
 import asyncio
+import logging
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 
+from sqlalchemy.exc import SQLAlchemyError
 from temporalio.client import Client, RPCError, WorkflowUpdateRPCTimeoutOrCancelledError
 from temporalio.service import RPCStatusCode
 
@@ -20,6 +22,8 @@ NON_RETRYABLE_STATUSES = frozenset(
     }
 )
 """Statuses that no retry fixes. Any other is an outage, such as a server crash or an expired API key."""
+
+log = logging.getLogger("suyton.repairs")
 
 
 class NotRunning(Exception):
@@ -43,6 +47,19 @@ def translate_temporal_errors() -> Iterator[None]:
         if "client connect" not in str(error):
             raise
         raise TemporalUnavailable() from error
+
+
+@contextmanager
+def skip_case_if_it_fails(chain: str) -> Iterator[None]:
+    """Log a lasting error of one case, such as missing rules, so that it holds up no other case. Raise an outage."""
+    try:
+        with translate_temporal_errors():
+            yield
+    except (TemporalUnavailable, SQLAlchemyError):
+        raise
+    except Exception as error:
+        cause = error.message if isinstance(error, RPCError) else type(error).__name__
+        log.warning("case.skipped", extra={"chain": chain, "error": cause})
 
 
 @contextmanager

@@ -7,12 +7,13 @@ import pytest
 import worker
 from suyton.adapters.ballot_encryption.from_settings import BallotKeysFault, build_ballot_key_store
 from suyton.settings import Settings
+from suyton.worker_process import run_worker_process
 
 NEEDED = {"SUYTON_DATABASE_URL": "sqlite://", "SUYTON_TEMPORAL_ADDRESS": "127.0.0.1:1", "SUYTON_STORE_DIR": "documents"}
 
 
 def test_a_worker_without_the_setting_ends_with_one_sentence(capsys):
-    assert worker.work(NEEDED) == 2
+    assert run_worker_process(worker.run, NEEDED) == 2
     assert "SUYTON_BALLOT_KEYS_DIR is missing" in capsys.readouterr().err
 
 

@@ -8,10 +8,10 @@ from sqlalchemy import event
 from sqlalchemy.exc import OperationalError
 
 from api.schemas.examples import NOMINATION
+from suyton.adapters.outages import wait_for_database
 from suyton.adapters.payloads.converter import DATA_CONVERTER
 from suyton.adapters.payloads.rules_by_hash import with_rules_by_hash
 from tests.environments.province import load_rule_packs
-from worker import wait_for_database
 from workflows.messages import NominationCase
 
 CASE = NominationCase(NOMINATION, load_rule_packs().select_rulebook_for_year(2023).only([NOMINATION.award_id]))
@@ -29,7 +29,7 @@ def fail_statements(database, count):
 
 
 async def test_rules_are_stored_and_read_once_the_database_is_back(sqlite_database, monkeypatch):
-    monkeypatch.setattr("worker.DATABASE_RETRY_SECONDS", 0)
+    monkeypatch.setattr("suyton.adapters.outages.DATABASE_RETRY_SECONDS", 0)
     waiting = partial(wait_for_database, asyncio.Event())
     converter = with_rules_by_hash(DATA_CONVERTER, sqlite_database.rulebooks, waiting)
     on_writing = fail_statements(sqlite_database, count=4)

@@ -65,7 +65,7 @@ def test_a_step_of_a_round_takes_one_statement_for_all_its_notices(database):
     first = samples.apply_with_key(opened.state, SubmitSelfScore(build_officer("u0"), "u0", Decimal(90)), "first")
     second = samples.apply_with_key(first.state, SubmitSelfScore(build_officer("u1"), "u1", Decimal(90)), "second")
     alone = count(database, record, first)
-    assert alone == 8
+    assert alone == 9
     assert count(database, record, second, (), build_notices_to("u0", "u1", "u2")) == alone + 1
     assert count_notices(database, "u2") == 1
 

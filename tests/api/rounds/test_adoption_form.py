@@ -60,6 +60,9 @@ async def read_finals(bloc):
 )
 async def test_a_unit_without_a_self_score_gets_its_score_adopted_before_and_after_the_deadline(scored, note):
     form = await wait_until(lambda: open_form(scored), lambda found: note in found.text)
+    if note == "không được xếp hạng":  # the time-skipping server fails if an act cancels a timer just as it fires
+        leader = await scored.province.sign_in(LEADER)
+        await wait_until(lambda: leader.read_list("/notices"), lambda notices: notices[0]["code"] == "scores_overdue")
     for _ in range(2):  # a double click
         assert (await submit_adoption_form(scored, form, SILENT_COLUMN)).status_code == 303
     assert await read_finals(scored) == {UNIT: (98, 1), LEADER: (95.5, 2), DEPUTY: (95.5, 2)}

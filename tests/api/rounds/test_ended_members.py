@@ -7,7 +7,8 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 
-from suyton.domain.round.notices import RoundNotices
+from suyton.domain.alarms import Alarm, AlarmKind
+from suyton.domain.roles_and_permissions import Role
 from suyton.domain.working_days import to_local_date
 from tests.api.callers import FLAG, MERIT, format_days_ahead
 from tests.api.nominations.stages import BLOC, DEPUTY, LEADER, STANDING_BODY, UNIT
@@ -187,8 +188,9 @@ async def test_before_the_adoption_the_leader_reads_whose_scores_nobody_checked(
 async def test_reminders_neither_reach_nor_name_a_merged_unit(bloc, own_province):
     await bloc.score({LEADER: 95})
     await bloc.end_unit(UNIT, successor_id=LEADER)
-    notices = RoundNotices(own_province.database.case_queries.get_round(get_id(bloc.path)), datetime.now(UTC))
-    own_province.database.cases.notify(*notices.list_score_reminders(), *notices.list_scores_overdue())
+    round_ = own_province.database.case_queries.get_round(get_id(bloc.path))
+    alarms = [Alarm(round_.scores_due_at, kind, round_.scores_due_at) for kind in AlarmKind]
+    own_province.database.cases.record_alarms(round_.chain, alarms, Role.CHAIRMAN, datetime.now(UTC))
 
     assert await (await own_province.sign_in(UNIT)).read_list("/notices") == []
     (overdue,) = await (await own_province.sign_in(LEADER)).read_list("/notices")

@@ -26,7 +26,7 @@ SENTENCE_FIELDS = (
 )
 """Texts for people, which may be reworded. They are compared only for being empty."""
 
-VARYING_FIELDS = ("*.place", "pace.days.*", "*paper.size", "*.attachments.size", "next")
+VARYING_FIELDS = ("*.place", "reached", "pace.days.*", "*paper.size", "*.attachments.size", "next")
 """Positions in the log, durations, and the sizes of signed files."""
 
 VARYING_TEXTS = {

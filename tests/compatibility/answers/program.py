@@ -81,6 +81,12 @@ class Program:
         self.wait_until(is_counted, f"the count of {case_path}")
         self.wait_for_messages()
 
+    def wait_until_task_is_ready(self, login, chain):
+        def is_ready():
+            return self._send(login, "GET", f"/events?case={chain}&type=process:task:ready").json()["items"]
+
+        self.wait_until(is_ready, f"a ready task of {chain}")
+
     def wait_for_batch(self, login, batch_id):
         def has_ended():
             return self._send(login, "GET", f"/signing-batches/{batch_id}").json()["ended_at"] is not None

@@ -43,7 +43,7 @@ def whole_route(program):
     units = UNITS_BY_BLOC["noi-chinh"]
     leader = units[0]
     round_, (first, second, _) = open_round(program, "noi-chinh", YEAR, [(unit, MERIT) for unit in units])
-    adopt_scores(program, round_, units)
+    adopt_scores(program, round_, units, awaits_event=True)
     program.act(leader, f"{round_}/ballot", closes_at=DUE)
     vote(program, round_, units)
     program.wait_for_count(leader, round_)

@@ -87,11 +87,13 @@ def open_round(program, bloc, year, candidates):
     return round_, cases
 
 
-def adopt_scores(program, round_, units):
+def adopt_scores(program, round_, units, *, awaits_event=False):
     """Give each unit one point less than the one before it."""
     finals = [{"unit_id": unit, "score": 98 - place} for place, unit in enumerate(units)]
     for final in finals:
         program.act(final["unit_id"], f"{round_}/self-scores", **final)
+    if awaits_event:  # which 2.0.0 records only if the adoption has not come first
+        program.wait_until_task_is_ready(units[0], f"round:{id_of(round_)}")
     program.act(units[0], f"{round_}/adoption", finals=finals)
 
 

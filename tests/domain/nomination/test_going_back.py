@@ -216,9 +216,7 @@ def test_whoever_was_to_answer_a_complaint_hears_that_it_was_undone():
     refused = apply_requests(appraise(Station.DECISION), requests.Refuse(STANDING_OFFICER, "Chưa đủ tiêu chuẩn"))
     contested = apply_requests(refused, requests.Complain(UNIT_OFFICER, "Nhầm"))
     undo = requests.TakeBack(UNIT_OFFICER, before=refused)
-    notices = NominationNotices(contested, NOW, Role.CHAIRMAN, contested).list_for_act(
-        undo, apply_requests(contested, undo)
-    )
+    notices = NominationNotices(contested, NOW, Role.CHAIRMAN).list_for_act(undo, apply_requests(contested, undo))
     assert [(notice.code, notice.role) for notice in notices] == [("act_taken_back", Role.STANDING_OFFICER)]
 
 

@@ -11,7 +11,7 @@ import pytest
 
 from suyton.domain.roles_and_permissions import Role
 from suyton.domain.working_days import HANOI, start_of_day
-from suyton.services.background.member_change_relay import MemberWatch
+from suyton.services.background.member_watch import MemberWatch
 from suyton.wording.locale_formats import format_day_and_month, format_local_date
 from tests.api.callers import read_problem, sign_in_client
 from tests.pages.nominations.case_pages import CASE, CASE_ID
@@ -163,7 +163,7 @@ async def test_dossiers_pass_after_the_last_day_also_if_the_successor_has_left_m
     casework = registrar.database.casework
     for days_ahead, officer_id in ((3, "so-noi-vu"), (4, "so-tu-phap"), (5, "so-tu-phap")):
         at = start_of_day(TODAY + timedelta(days_ahead))
-        MemberWatch(registrar.database)._follow_changes(at)
+        MemberWatch(registrar.database, client=None)._follow_changes(at)
         assert casework.find_officers([CASE_ID], at)[CASE_ID].account_id == officer_id
     assert len(registrar.database.case_queries.list_chain_entries(f"casework:{CASE_ID}")) == 2
     assert list(registrar.database.case_queries.find_broken_audit_links()) == []

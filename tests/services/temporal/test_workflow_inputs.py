@@ -15,5 +15,5 @@ def test_a_sitting_whose_only_item_was_withdrawn_keeps_its_rules(sqlite_database
     sitting, _ = people_office.convene("s-1", [case])
     emptied = take_withdrawn_item_off_agenda(sitting, case.id, people_office.build_act(SYSTEM_ACTOR, "Rút")).state
     rulebooks = ArchivedRulebooks(load_rule_packs(), sqlite_database.rulebooks)
-    rebuilt = build_workflow_input(emptied, sqlite_database.case_queries, rulebooks, reopens=False)
+    rebuilt = build_workflow_input(emptied, sqlite_database.case_queries, rulebooks)
     assert (emptied.all_items, rebuilt.rulebook.pack_id) == ((), case.pack_id)

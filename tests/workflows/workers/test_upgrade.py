@@ -5,9 +5,11 @@ The office starts its runs without a memo, as the releases before 2.0.0 did.
 
 import asyncio
 from contextlib import suppress
+from copy import copy
 from dataclasses import replace
 from datetime import timedelta
 from unittest.mock import AsyncMock
+from uuid import uuid4
 
 import pytest
 from temporalio.api.taskqueue.v1 import TaskQueue
@@ -20,14 +22,16 @@ from suyton.adapters.temporal import TASK_QUEUE, connection
 from suyton.domain.nomination.outcomes.codes import RefusalGround
 from suyton.domain.nomination.requests import Complain, Withdraw
 from suyton.services.temporal import workflow_upgrade
-from suyton.services.temporal.workflow_upgrade import RUNNING, is_outdated
+from suyton.services.temporal.full_repair import repair_all
+from suyton.services.temporal.workflow_repair import Gap, WorkflowRepairer
+from suyton.services.temporal.workflow_start_options import StartOptionsBuilder
+from suyton.services.temporal.workflow_upgrade import RUNNING, WorkflowUpgrade, is_outdated
 from tests.adapters.persistence.plain_sql import run_sql
 from tests.environments.offices import build_office, running_worker
 from tests.environments.province import load_rule_packs
 from tests.environments.temporal import running_dev_server
 from tests.support.case_driver import FIRST_UNIT
 from tests.support.waiting import wait_until
-from worker import upgrade_workflows
 from workflows.base.case_workflow import CaseWorkflow
 from workflows.base.history_version import HISTORY_VERSION
 from workflows.base.ids import MORNING_EMAILS
@@ -47,7 +51,7 @@ async def office(sqlite_database):
 
 
 async def upgrade(office):
-    await upgrade_workflows(office.client, office.database, load_rule_packs, asyncio.Event())
+    await WorkflowUpgrade(office.client, office.database, load_rule_packs).run()
 
 
 async def describe(office, workflow_id):
@@ -160,3 +164,42 @@ async def test_the_status_of_an_old_closed_run_comes_from_the_database_without_a
     workflow = await describe_case_workflow(office.client, office.database.case_queries, case)
     assert (workflow.is_from_database, workflow.status.stage) == (True, "withdrawn")
     query.assert_not_called()
+
+
+async def test_a_case_that_temporal_refuses_is_named_and_skipped(office, monkeypatch, caplog):
+    await office.create_nominations_at(count=2, stage="in_ballot")
+    refused_chain, *other_chains = old_run_ids = await map_open_run_ids(office)
+    build_options = StartOptionsBuilder.build_options
+
+    async def add_oversized_memo(builder, chain, case):
+        options = await build_options(builder, chain, case)
+        return options | {"memo": {"padding": "x" * 3_000_000}} if chain == refused_chain else options
+
+    monkeypatch.setattr(StartOptionsBuilder, "build_options", add_oversized_memo)
+    await upgrade(office)
+
+    run_ids = await map_open_run_ids(office)
+    assert [chain for chain in old_run_ids if run_ids[chain] != old_run_ids[chain]] == other_chains
+    assert [record.chain for record in caplog.records if record.msg == "case.skipped"] == [refused_chain]
+
+    repairs = WorkflowRepairer(office.client, office.database, load_rule_packs())
+    report = await repair_all(office.database, repairs)
+    assert [(case_gap.chain, case_gap.gap) for case_gap in report.gaps_after] == [(refused_chain, Gap.GONE)]
+
+
+async def test_a_listed_run_that_does_not_exist_hides_no_real_one(office, monkeypatch):
+    await office.create_nomination_at("in_bloc")
+    old_run_ids = await map_open_run_ids(office)
+    await wait_until(lambda: office.client.count_workflows(RUNNING), lambda runs: runs.count == len(old_run_ids))
+    list_workflows = office.client.list_workflows
+
+    async def list_with_lost_runs(*query, **options):
+        async for run in list_workflows(*query, **options):
+            yield run
+            lost_run = copy(run)
+            lost_run.run_id = str(uuid4())
+            yield lost_run
+
+    monkeypatch.setattr(office.client, "list_workflows", list_with_lost_runs)
+    await upgrade(office)
+    assert set((await map_open_run_ids(office)).values()).isdisjoint(old_run_ids.values())

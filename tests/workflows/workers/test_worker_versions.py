@@ -11,7 +11,7 @@ from temporalio.testing import WorkflowEnvironment
 from temporalio.worker import Worker
 
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.temporal import TASK_QUEUE
+from suyton.adapters.temporal import DEPLOYMENT, TASK_QUEUE
 from suyton.adapters.temporal.connection import RPC_LIMIT, list_pollers
 from suyton.version import VERSION
 from tests.environments.offices import build_office
@@ -19,7 +19,6 @@ from tests.environments.temporal import running_dev_server
 from tests.support.papers.plain_papers import build_plain_paperwork
 from tests.support.waiting import wait_until
 from worker import build_worker
-from workflows.base.ids import DEPLOYMENT
 
 pytestmark = pytest.mark.slow
 

@@ -1,6 +1,5 @@
 """The stored tasks and notices of a round. They follow mergers and dissolutions, which are no acts on the round."""
 
-from collections.abc import Sequence
 from datetime import date, datetime
 
 from sqlalchemy import select
@@ -12,10 +11,8 @@ from suyton.adapters.persistence.organisation.unit_histories import read_unit_en
 from suyton.adapters.persistence.tables.audit_log import TaskRow
 from suyton.adapters.persistence.tables.cases import RoundRow
 from suyton.adapters.persistence.transactions import Queries
-from suyton.domain.case_references import parse_chain
-from suyton.domain.notices import Notice
 from suyton.domain.round import state as round_state
-from suyton.domain.round.notices import MEMBER_TASK_NOTICE_CODES, RoundNotices, leave_out_ended_members
+from suyton.domain.round.notices import RoundNotices
 from suyton.domain.round.procedure import STAGES_BEFORE_ADOPTION
 from suyton.domain.round.state import BlocRound
 from suyton.domain.round.tasks import list_open_tasks
@@ -32,15 +29,6 @@ def mark_ended_members(session: Session, round_: BlocRound, day: date) -> BlocRo
 
 def derive_round_tasks(session: Session, round_: BlocRound, at: datetime) -> tuple[Task, ...]:
     return list_open_tasks(mark_ended_members(session, round_, to_local_date(at)))
-
-
-def drop_calls_to_ended_members(session: Session, notices: Sequence[Notice]) -> Sequence[Notice]:
-    """Correct the reminders of a round's workflow, which does not know which members have ended."""
-    times_by_chain = {notice.subject: notice.at for notice in notices if notice.code in MEMBER_TASK_NOTICE_CODES}
-    for chain, at in times_by_chain.items():
-        if row := session.get(RoundRow, parse_chain(chain).id):
-            notices = leave_out_ended_members(mark_ended_members(session, row.state, to_local_date(at)), notices)
-    return notices
 
 
 def _has_outdated_tasks(session: Session, round_: BlocRound, at: datetime) -> bool:

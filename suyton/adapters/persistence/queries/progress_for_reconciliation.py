@@ -1,9 +1,10 @@
 """Queries on the progress of cases in the database, for comparison with Temporal."""
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping
 from dataclasses import dataclass
+from datetime import UTC, datetime
 
-from sqlalchemy import ColumnElement, bindparam, exists, func, select
+from sqlalchemy import ColumnElement, bindparam, exists, func, or_, select
 from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.queries.nomination_update_progress import (
@@ -11,6 +12,8 @@ from suyton.adapters.persistence.queries.nomination_update_progress import (
     load_round_sitting_or_decision,
     read_placing_progress,
 )
+from suyton.adapters.persistence.queries.tasks import IS_INVITATION, match_tasks_in_force
+from suyton.adapters.persistence.tables.audit_log import NoticeRow, TaskRow
 from suyton.adapters.persistence.tables.ballots import BallotRow, RollRow
 from suyton.adapters.persistence.tables.base import DeadlineDateTime
 from suyton.adapters.persistence.tables.cases import CaseRow, DecisionRow, NominationRow, RoundRow, SittingRow
@@ -35,13 +38,25 @@ _FIND_OWNER_IF_ALL_VOTED = select(BallotRow.owner).where(BallotRow.id == bindpar
 _FIND_BOX = select(BallotRow.stage, _IS_VOTER_AWAITED).where(BallotRow.id == bindparam("ballot"))
 
 
-# A closed nomination's only deadline is that of an open complaint.
-_AWAITS_ANSWER = NominationRow.is_closed & (NominationRow.due_at < DeadlineDateTime.never)
-_OPEN_CASE_CONDITIONS: Sequence[tuple[str, type[CaseRow], ColumnElement[bool]]] = (
-    *((case_type, row, ~row.is_closed) for case_type, row in _TABLES_BY_TYPE.items()),
-    ("nomination", NominationRow, _AWAITS_ANSWER),
+_WAS_TOLD_OF_DELAY = exists().where(
+    NoticeRow.chain == TaskRow.chain,
+    NoticeRow.scope_id == TaskRow.scope_id,
+    NoticeRow.code == "task_overdue",
+    NoticeRow.at > TaskRow.due_at,
 )
-"""The cases that need a workflow. Each condition has an index."""
+
+
+def _list_open_case_conditions() -> list[tuple[str, type[CaseRow], ColumnElement[bool]]]:
+    """List the conditions for the cases that need a workflow: open ones, and closed ones with a deadline to keep."""
+    awaits_answer_to_complaint = NominationRow.due_at < DeadlineDateTime.never
+    now = datetime.now(UTC)
+    is_delay_untold = TaskRow.due_at.is_not(None) & match_tasks_in_force(now) & ~_WAS_TOLD_OF_DELAY
+    inviting_chains_query = select(TaskRow.chain).where(IS_INVITATION, (TaskRow.due_at > now) | is_delay_untold)
+    return [
+        *((case_type, row, ~row.is_closed) for case_type, row in _TABLES_BY_TYPE.items()),
+        ("nomination", NominationRow, NominationRow.is_closed & awaits_answer_to_complaint),
+        ("round", RoundRow, RoundRow.is_closed & ("round:" + RoundRow.id).in_(inviting_chains_query)),
+    ]
 
 
 @dataclass(frozen=True)
@@ -63,7 +78,7 @@ class ProgressQueries(Queries):
         table = _TABLES_BY_TYPE.get(case_type)
         if table is None:
             return NOT_STORED
-        is_over = table.is_closed & ~_AWAITS_ANSWER if table is NominationRow else table.is_closed
+        is_over = ~or_(*(is_open for _, row, is_open in _list_open_case_conditions() if row is table))
         with self._transactions.open_read_session() as session:
             row = session.execute(select(table.revision, is_over).where(table.id == case_id)).one_or_none()
         return NOT_STORED if row is None else StoredProgress(*row)
@@ -72,13 +87,13 @@ class ProgressQueries(Queries):
         with self._transactions.open_read_session() as session:
             return tuple(
                 f"{case_type}:{case_id}"
-                for case_type, table, is_open in _OPEN_CASE_CONDITIONS
+                for case_type, table, is_open in _list_open_case_conditions()
                 for case_id in sorted(session.scalars(select(table.id).where(is_open)))
             )
 
     def count_open_cases(self) -> int:
         count_queries = (
-            select(func.count()).select_from(table).where(is_open) for _, table, is_open in _OPEN_CASE_CONDITIONS
+            select(func.count()).select_from(table).where(is_open) for _, table, is_open in _list_open_case_conditions()
         )
         return sum(self._list_values(query)[0] for query in count_queries)
 
@@ -86,7 +101,7 @@ class ProgressQueries(Queries):
         """Return the stage of each open case, by its chain."""
         return {
             f"{case_type}:{case_id}": stage
-            for case_type, table, is_open in _OPEN_CASE_CONDITIONS
+            for case_type, table, is_open in _list_open_case_conditions()
             for case_id, stage in self._fetch_rows(select(table.id, table.state["stage"].as_string()).where(is_open))
         }
 

@@ -1,10 +1,13 @@
 """The acts that start and undo an import of earlier awards."""
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
+from contextlib import suppress
 from dataclasses import dataclass
 from datetime import datetime
 from hashlib import sha256
 from io import BytesIO
+
+from temporalio.client import Client
 
 from suyton.adapters.features.history_import.store import decode_batch
 from suyton.adapters.persistence.database import Database
@@ -12,7 +15,7 @@ from suyton.adapters.persistence.queries.visibility import Visibility
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Receipt
 from suyton.domain.documents import DocumentReference
-from suyton.domain.errors import NotAuthorised
+from suyton.domain.errors import NotAuthorised, TemporalUnavailable
 from suyton.domain.features.history_import.model import HistoryImport, HistoryProgress, ImportAct
 from suyton.domain.features.history_import.plan import find_complete_years
 from suyton.domain.procedure import Act
@@ -20,8 +23,9 @@ from suyton.domain.roles_and_permissions import Actor, Role
 from suyton.domain.units.organisation import Province
 from suyton.ports import DocumentStore
 from suyton.services.acts.caller_key_and_province import get_actor_key_and_time
-from suyton.services.features.history_import.workflow_starter import HistoryImportStarter
+from suyton.services.features.history_import.workflow_starter import start_import_workflows
 from suyton.services.idempotent_ids import derive_id_from_key
+from suyton.services.temporal.errors import translate_temporal_errors
 from suyton.services.visibility import check_visible, compute_visibility
 
 HISTORY_LIST = "history_list"
@@ -32,7 +36,7 @@ HISTORY_LIST = "history_list"
 class HistoryImportActs:
     database: Database
     store: DocumentStore
-    starter: HistoryImportStarter
+    client: Client
 
     def get_importing_province(self, actor: Actor, at: datetime) -> Province:
         """Return the province for whose standing body the actor works, or raise NotAuthorised."""
@@ -83,9 +87,7 @@ class HistoryImportActs:
                 file = self.store.put(BytesIO(file.encode()), "text/plain", "danh-sach.txt", HISTORY_LIST)
             return self.database.history_imports.start_import(import_id, province, file, batches, self.store, act)
 
-        receipt = await run_in_threadpool(record_import)
-        self.starter.trigger_run_now()
-        return receipt
+        return await self._record_and_start_workflow(record_import)
 
     async def undo_import(self, actor: Actor, import_id: str, key: str, reason: str) -> Receipt:
         _, act_key, now = get_actor_key_and_time(actor, key)
@@ -94,8 +96,12 @@ class HistoryImportActs:
             self.get_visible_progress(compute_visibility(self.database.case_queries, actor, now), import_id)
             return self.database.history_imports.start_undo(import_id, reason, actor, act_key, now)
 
-        receipt = await run_in_threadpool(record_undo)
-        self.starter.trigger_run_now()
+        return await self._record_and_start_workflow(record_undo)
+
+    async def _record_and_start_workflow(self, record_act: Callable[[], Receipt]) -> Receipt:
+        receipt = await run_in_threadpool(record_act)
+        with suppress(TemporalUnavailable), translate_temporal_errors():  # the reconciler then starts it
+            await start_import_workflows(self.database.history_imports, self.client)
         return receipt
 
 

@@ -1,21 +1,26 @@
 """Acts on webhook subscriptions to a province's events."""
 
-from collections.abc import Callable
+from contextlib import suppress
 from dataclasses import dataclass
 from datetime import UTC, datetime
 from functools import partial
+
+from temporalio.client import Client
 
 from suyton.adapters.features.webhooks.sender import add_new_webhook_key_pair
 from suyton.adapters.payloads.cipher import Secrets
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Receipt
+from suyton.domain.errors import TemporalUnavailable
 from suyton.domain.event import check_event_types
 from suyton.domain.features.webhooks.model import ChangeKey, OnSubscription, Subscribe, Subscription
 from suyton.domain.roles_and_permissions import Actor, Role
 from suyton.ports import Rulebooks
 from suyton.services.acts.caller_key_and_province import find_administered_province, get_actor_key_and_time
+from suyton.services.features.webhooks.workflow_starter import start_subscription_workflows
 from suyton.services.idempotent_ids import derive_id_from_key
+from suyton.services.temporal.errors import translate_temporal_errors
 from suyton.services.visibility import check_visible
 
 
@@ -24,7 +29,7 @@ class SubscriptionActs:
     database: Database
     rulebooks: Rulebooks
     secrets: Secrets
-    wake_subscription_starter: Callable[[], None]
+    client: Client
 
     async def create_subscription(self, actor: Actor, key: str, request: Subscribe) -> Receipt:
         check_event_types(request.types)
@@ -46,7 +51,8 @@ class SubscriptionActs:
         rulebook = self.rulebooks.packs()[-1]
         apply_request = self.database.subscriptions.apply_request
         receipt = await run_in_threadpool(apply_request, subscription, request, act_id, now, rulebook)
-        self.wake_subscription_starter()
+        with suppress(TemporalUnavailable), translate_temporal_errors():  # the reconciler then starts it
+            await start_subscription_workflows(self.database.subscriptions, self.client)
         return receipt
 
 

@@ -153,10 +153,10 @@ def build_parent_officer(unit_id, child_id):
 
 
 def test_a_parent_unit_hears_once_of_an_award_that_it_proposed_for_its_school(database):
-    case = samples.store_nomination(database, NominationStage.IN_APPRAISAL, "department", home_unit_id="school")
-    case = replace(case, stage=NominationStage.AWARDED)
+    before = samples.store_nomination(database, NominationStage.IN_APPRAISAL, "department", home_unit_id="school")
+    case = replace(before, stage=NominationStage.AWARDED)
     step = Step(case, replace(samples.build_proposal_step().entry, tag="decision:nomination:awarded"))
-    outcome_notices = NominationNotices(case, NOW, Role.CHAIRMAN).list_outcome()
+    outcome_notices = NominationNotices(case, NOW, Role.CHAIRMAN).list_since(before, trigger=None)
     for notice in (*outcome_notices, *build_home_unit_notices(NominationStage.IN_SIGNING, step)):
         database.cases.notify(notice)
 

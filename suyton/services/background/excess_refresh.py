@@ -1,25 +1,8 @@
-"""Background tasks that refresh derived data: the tasks of drafts, and the cases that exceed an allowance."""
-
-from datetime import UTC, datetime
+"""The background task that finds the cases that exceed an allowance."""
 
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.decisions.decision_tasks import UnsignedDrafts
 from suyton.adapters.threads import run_in_threadpool
 from suyton.services.background.periodic_task import PeriodicTask
-
-
-class DraftTaskRefresher(PeriodicTask):
-    """Updates the tasks of drafts after their signer's office, assignment or certificate changed."""
-
-    name = "drafts_pending_signature"
-    pause_seconds = 30.0
-
-    def __init__(self, drafts: UnsignedDrafts) -> None:
-        super().__init__()
-        self._drafts = drafts
-
-    async def run_once(self) -> None:
-        await run_in_threadpool(self._drafts.refresh_draft_tasks, datetime.now(UTC))
 
 
 class ExcessRefresher(PeriodicTask):
