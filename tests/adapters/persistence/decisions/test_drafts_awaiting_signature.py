@@ -80,3 +80,14 @@ def test_preparing_a_draft_keeps_the_line_that_an_earlier_release_built(database
     old_recipient = replace(recipient, printed_line=RecipientLine("Lý Thị Hoa", "as it was drafted"))
 
     assert database.cases.recipients_on(replace(draft, recipients=(old_recipient,)), NOW) == (old_recipient,)
+
+
+def test_whoever_gets_a_task_without_an_act_after_its_deadline_is_told_so_once(database):
+    bind_plain(database)
+    record_draft(database)
+    database.accounts.revoke_assignment(ASSIGNMENT.id, Act("end", CHAIRMAN, add_to_now(days=40), "Đi học dài hạn"))
+    for days in (41, 42):
+        database.unsigned_drafts.refresh_draft_tasks(add_to_now(days=days))
+
+    notices = database.case_queries.list_notices(STANDING_OFFICER, add_to_now(days=43)).items
+    assert [notice.facts["act"] for notice in notices if notice.code == "task_overdue"] == ["reassign"]
