@@ -3,6 +3,7 @@
 import "./drafts.js";
 import { listen, page } from "./live.js";
 import "./marks.js";
+import "./token.js";
 
 // Tells the server that back.js will run, so that no page needs to be stored (api/pages/base/back_button.py).
 document.cookie = "suyton_scripted=1; path=/; samesite=lax";

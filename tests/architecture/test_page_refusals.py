@@ -92,6 +92,7 @@ REFUSALS_BY_REASON = {
         "password_differs",
         "reason_without_points",
         "table_unread",
+        "token_failed",
         "words_outdated",
     ],
     "Only the pages have this: bookmarks, passkeys, e-mail settings, bulk acts, and reading a score table's file.": [

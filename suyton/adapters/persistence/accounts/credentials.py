@@ -259,12 +259,15 @@ class Credentials(Queries):
         """Return the id of the account with this login, or an empty string."""
         return self._find_first_value(_select_account_by_login(login, AccountRow.id)) or ""
 
-    def create_device_cookie(self, account_id: str) -> str:
+    def sign_for_open_account(self, account_id: str, text: str, at: datetime) -> str:
+        """Return an HMAC of the text that holds until the password changes; empty unless the account is open."""
+        row = self._find_first_value(select(AccountRow).where(AccountRow.id == account_id))
+        return _sign_with_password_hash(text, row.password_hash) if row and row.is_active_at(at) else ""
+
+    def create_device_cookie(self, account_id: str, at: datetime) -> str:
         """Create a cookie that identifies the browser at sign-in until the password changes. It grants no access."""
         device_id = secrets.token_hex(16)
-        with self._transactions.open_read_session() as session:
-            password_hash = require_account(session, account_id).password_hash
-        return f"{device_id}.{_sign_with_password_hash(f'{account_id}/{device_id}', password_hash)}"
+        return f"{device_id}.{self.sign_for_open_account(account_id, f'{account_id}/{device_id}', at)}"
 
     def verify_device_cookie(self, login: str, cookie: str) -> str:
         """Return the device id in a cookie if it is valid for this login, else an empty string."""
