@@ -32,7 +32,7 @@ async function sign(form, socket) {
     return { [form.dataset.fileField]: await downloadSignedCopy(answer.FileServer) };
   }
   if (Date.now() - startedAt >= ticket.seconds * 1000) return failure("expired");
-  return answer.Message ? failure("program", answer.Message) : failure("interrupted");
+  return "Status" in answer ? failure("program", answer.Message || `Status ${answer.Status}`) : failure("interrupted");
 }
 
 async function downloadSignedCopy(url) {

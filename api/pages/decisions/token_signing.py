@@ -72,14 +72,17 @@ async def respond_with_ticket(
 
 @router.get(TICKET_PATH)
 def send_paper_to_program(ticket: TicketInPath, ctx: AnyContext) -> Response:
-    paper = ctx.container.acts.signing_tickets.read_paper(ticket, ctx.now)
+    paper = ctx.container.acts.signing_tickets.read_paper_to_sign(ticket, ctx.now)
     return build_file_response(paper, PDF, FILE_NAME, is_download=True)
 
 
 @router.post(TICKET_PATH)
 @accepts_uploads
 async def take_copy_from_program(ticket: TicketInPath, ctx: AnyContext) -> Response:
-    """Store the signed copy as the account's upload. The program passes ``FileServer`` on to the page."""
+    """Store the signed copy as the account's upload. The program passes ``FileServer`` on to the page.
+
+    If the decision has changed meanwhile, the page's own request is refused, in its user's language.
+    """
     try:
         paper = await run_in_threadpool(ctx.container.acts.signing_tickets.read_paper, ticket, ctx.now)
         async with ctx.request.form(max_files=1) as fields:

@@ -41,12 +41,19 @@ class SigningTickets:
         return replace(ticket, hmac=self._compute_hmac(ticket, now))
 
     def read_paper(self, ticket: Ticket, now: datetime) -> bytes:
-        """Return the ticket's PDF. Raise LinkUsed unless the ticket is valid, and that PDF is still to sign."""
+        """Return the ticket's PDF. Raise LinkUsed if the ticket is forged or has expired."""
         is_genuine = compare_digest(ticket.hmac.encode(), self._compute_hmac(ticket, now).encode())
-        if not is_genuine or ticket.expires_at <= now.timestamp() or not self._is_still_to_sign(ticket):
+        if not is_genuine or ticket.expires_at <= now.timestamp():
             raise LinkUsed(variant="ticket")
         with self.store.open(ticket.sha256) as content:
             return content.read()
+
+    def read_paper_to_sign(self, ticket: Ticket, now: datetime) -> bytes:
+        """Return the ticket's PDF, unless its decision has moved on."""
+        paper = self.read_paper(ticket, now)
+        if not self._is_still_to_sign(ticket):
+            raise LinkUsed(variant="ticket")
+        return paper
 
     def _compute_hmac(self, ticket: Ticket, now: datetime) -> str:
         claims = f"ticket {ticket.account_id}/{ticket.decision_id}/{ticket.sha256}/{ticket.expires_at}"

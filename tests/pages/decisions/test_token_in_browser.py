@@ -145,7 +145,7 @@ async def test_one_button_signs_and_one_seals(province, second_api, browser, tmp
     await route.check_verification_matches_paper(province, decision, paper)
 
     paths = [socket_url.removeprefix("wss://127.0.0.1:8987/") for socket_url, _ in program.requests]
-    assert paths == ["SignApproved"] * 3 + ["SignIssued"] * 4
+    assert paths == ["SignApproved"] * 3 + ["SignIssued"] * 5
     _, last_request = program.requests[-1]
     url = last_request["FileName"]
     blank_fields = dict.fromkeys(("SessionId", "JWTToken", "DocNumber", "IssuedDate"), "")
@@ -160,6 +160,9 @@ async def check_failures_keep_the_number(page, program):
     async def cancel():
         return json.dumps({"Status": 14, "Message": "<b>Đã hủy</b>"})
 
+    async def fail_without_words():
+        return json.dumps({"Status": 501, "Message": ""})
+
     async def close_socket():
         return None
 
@@ -167,8 +170,13 @@ async def check_failures_keep_the_number(page, program):
         await page.evaluate(PASS_A_QUARTER_OF_AN_HOUR)
         return json.dumps({"Status": 1, "Message": "Lỗi"})
 
-    # In English: "Cancelled", "broke off" and "the time ran out".
-    for answer, words in (cancel, "<b>Đã hủy</b>"), (close_socket, "gián đoạn"), (take_too_long, "hết thời gian"):
+    words_by_answer = {
+        cancel: "<b>Đã hủy</b>",  # "Cancelled"
+        fail_without_words: "Status 501",
+        close_socket: "gián đoạn",  # "broke off"
+        take_too_long: "hết thời gian",  # "the time ran out"
+    }
+    for answer, words in words_by_answer.items():
         program.answer_instead = answer
         await press(page)
         await expect(page.locator(".refused")).to_contain_text(words)

@@ -14,6 +14,7 @@ from suyton.domain.decision.signing_certificates import seal_holder_id
 from suyton.ports.documents import SEAL, SIGNATURE
 from suyton.services.acts import signing_tickets
 from tests.api.callers import sign_in_client
+from tests.api.decisions.drafts import enter_wage
 from tests.api.nominations.stages import create_nomination_at
 from tests.pages.page_reading import open_page, read_page, submit_form
 from tests.pages.signing_in import open_as, sign_in
@@ -125,6 +126,31 @@ async def test_a_draft_that_changed_after_it_was_read_is_not_prepared(client, dr
 
     assert (await ask_for_ticket(client, form)).keys() == {"refusal"}
     assert get_decision(draft_id).paper is None
+
+
+async def test_a_change_while_the_program_is_open_is_named_by_the_page(client, program, draft_id):
+    form = await open_token_form(client, SIGNER, draft_id)
+    ticket = await ask_for_ticket(client, form)
+    paper = (await program.get(ticket["path"])).content
+    await (await sign_in_client(client, SIGNER)).post_act_ok(f"/decisions/{draft_id}/sending-back", {"reason": "Sửa."})
+    assert (await program.get(ticket["path"])).status_code == 409
+
+    answer = await upload(program, ticket, add_signature(paper, SIGNATURE, build_certificate_for(SIGNER).fingerprint))
+    response = await send_signed_copy(client, form, answer)
+    assert response.status_code == 409
+    assert "The case is at “Sent back”" in read_page(response.text).words
+
+
+async def test_a_paper_is_prepared_again_only_if_it_is_outdated(client, draft_id, get_decision):
+    async def press_button():
+        assert "path" in await ask_for_ticket(client, await open_token_form(client, SIGNER, draft_id))
+        return get_decision(draft_id)
+
+    prepared_draft = await press_button()
+    assert (await press_button()).revision == prepared_draft.revision
+
+    await enter_wage(await sign_in_client(client, "quan-tri"), "2750000")
+    assert (await press_button()).paper != prepared_draft.paper
 
 
 async def test_a_number_that_a_colleague_gave_meanwhile_is_not_sealed_unseen(client, signed_id):
