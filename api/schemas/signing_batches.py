@@ -1,6 +1,6 @@
 """Request and response models for signing batches."""
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Collection, Mapping
 from dataclasses import dataclass
 from datetime import datetime
 from typing import Annotated
@@ -17,7 +17,11 @@ class BatchWanted(RequestBody):
     act: BatchAct
     decision_ids: Annotated[list[Id], Field(min_length=1, max_length=1000)]
     secret: SecretStr
-    publish: Annotated[bool, Field(description="Whether what is issued is put on the public list.")] = False
+    publish: bool = Field(
+        False,
+        description="Whether what is issued is put on the public list. A batch of several leaves out cancellations, "
+        "and amendments of decisions that are not public.",
+    )
     expected_revisions: dict[Id, Annotated[int, Field(ge=0)]] | None = Field(
         None, description="The `revision` that was read of each decision, by id. One that has changed is refused."
     )
@@ -51,6 +55,8 @@ class ItemShown:
     facts: Mapping[str, str]
     detail: str
     """The refusal in words, with the way on; empty if there is none."""
+    is_public: bool
+    """Whether it is done, and on the public list now."""
 
 
 @dataclass(frozen=True)
@@ -67,10 +73,19 @@ class BatchShown:
 
     @classmethod
     def from_batch(
-        cls, batch: SigningBatch, at: datetime, describe_refusal: Callable[[BatchItem], str]
+        cls,
+        batch: SigningBatch,
+        at: datetime,
+        describe_refusal: Callable[[BatchItem], str],
+        public_ids: Collection[str],
     ) -> "BatchShown":
         items = tuple(
-            build_from_attributes(ItemShown, item, detail=describe_refusal(item) if item.error else "")
+            build_from_attributes(
+                ItemShown,
+                item,
+                detail=describe_refusal(item) if item.error else "",
+                is_public=item.decision_id in public_ids,
+            )
             for item in batch.items
         )
         return build_from_attributes(cls, batch, standing=batch.get_status_at(at), items=items)

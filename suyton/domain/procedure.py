@@ -352,6 +352,12 @@ def may_undo_last_act(case: Undoable, actor: Actor, at: datetime) -> bool:
     return last_act is not None and actor.holds(last_act.role, last_act.scope_id, at)
 
 
+def check_last_act_is_own(case: Undoable, last_entry: Entry, actor: Actor, at: datetime) -> None:
+    """Raise ActedOnSince if an undo would take back the act of a colleague in the same role."""
+    if may_undo_last_act(case, actor, at) and last_entry.account_id != actor.account_id:
+        raise errors.ActedOnSince(variant="colleague")
+
+
 def undo_last_act(
     case: UndoableT, before: UndoableT | None, permission: Permit[ActT, StageT], act: Act
 ) -> Step[UndoableT]:

@@ -62,6 +62,23 @@ async def test_an_undo_left_open_does_not_take_back_a_later_act(anonymous_client
     assert "Phần mềm quản lý cán bộ" in read_page(answer.text).form("take_back").text
 
 
+async def test_an_undo_takes_back_a_colleagues_act_only_if_it_names_the_revision(anonymous_client, colleague, service):
+    case = await propose_sudden_award(anonymous_client, UNITS[0], "Giữ đê")
+    path = f"/nominations/{case}"
+    standing_body = await sign_in_client(anonymous_client, "so-noi-vu")
+    await standing_body.post_act_ok(f"{path}/consultations", QUESTION)
+    await standing_body.post_act_ok(f"{path}/taking-back", {})
+    await standing_body.post_act_ok(f"{path}/consultations", QUESTION)
+    await colleague.post_act_ok(f"{path}/refusal", WHY)
+
+    assert read_problem(await standing_body.post_act(f"{path}/taking-back", {})) == (409, "acted_on_since")
+    assert read_stage(service, case) == "refused"
+
+    revision = service.database.case_queries.get_nomination(case).revision
+    await standing_body.post_act_ok(f"{path}/taking-back?expected_revision={revision}", {})
+    assert read_stage(service, case) == "in_appraisal"
+
+
 async def test_an_undo_is_refused_after_an_act_that_keeps_the_stage(anonymous_client, colleague, service):
     case = await propose_sudden_award(anonymous_client, UNITS[0], "Giữ cầu")
     standing_body = await sign_in_client(anonymous_client, "so-noi-vu")

@@ -97,6 +97,35 @@ async def test_one_tick_for_many_decisions_does_not_publish_a_cancellation(regis
     assert publish_by_id == {"d-1": True, "d-8": False}
 
 
+async def test_one_publish_for_a_batch_by_api_does_not_publish_a_cancellation(registrar, visitor, publish_by_id):
+    change_kind(registrar, DecisionKind.CANCEL)
+    registrar.sign_decision(registrar.database.case_queries.get_decision("d-1"))
+    batch = {"act": "issue", "decision_ids": ["d-1", "d-8"], "secret": SECRET, "publish": True}
+    await (await sign_in_client(visitor, "van-thu")).post_act_ok("/signing-batches", batch, 202)
+    await wait_until(lambda: publish_by_id, lambda choices: len(choices) == 2)
+    assert publish_by_id == {"d-1": True, "d-8": False}
+
+
+async def test_a_batchs_answer_says_which_decisions_are_public(registrar, visitor, publish_by_id):
+    clerk = await sign_in_client(visitor, "van-thu")
+    body = {"act": "issue", "decision_ids": ["d-0", "d-1"], "secret": SECRET}
+    path = f"/signing-batches/{(await clerk.post_act('/signing-batches', body)).json()['id']}"
+    batch = await wait_until(lambda: clerk.read(path), lambda batch: batch["standing"] == "finished")
+    assert [item["is_public"] for item in batch["items"]] == [True, False]
+
+
+async def test_one_tick_does_not_publish_a_cancellation_that_is_left_alone_in_the_list(
+    registrar, visitor, publish_by_id
+):
+    change_kind(registrar, DecisionKind.CANCEL)
+    registrar.sign_decision(registrar.database.case_queries.get_decision("d-1"))
+    fields = (await open_as(visitor, "van-thu", "/signing/all?act=issue")).form("issue").untouched
+    listed = [value for value in fields["listed"] if value.startswith("d-8:")]
+    assert fields["publish"] == ["yes"]
+    assert (await visitor.post("/signing", data=fields | {"listed": listed, "secret": SECRET})).is_redirect
+    assert await wait_until(lambda: publish_by_id, bool) == {"d-8": False}
+
+
 async def test_the_clerk_can_publish_the_cancellation_that_lies_open(registrar, visitor, publish_by_id):
     change_kind(registrar, DecisionKind.CANCEL)
     form = (await open_as(visitor, "van-thu", "/signing")).form("issue")
