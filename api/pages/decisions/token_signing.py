@@ -39,6 +39,7 @@ async def prepare_for_token(decision_id: str, ctx: PasskeyConfirmed) -> Response
         signing = ctx.container.acts.signing
         return await signing.prepare_pdf(ctx.actor, form.idempotency_key, decision_id, form.seen_revision)
 
+    await run_in_threadpool(ctx.get_visible_decision, decision_id)
     return await respond_with_ticket(ctx, decision_id, prepare)
 
 
@@ -49,6 +50,7 @@ async def number_for_token(decision_id: str, ctx: PasskeyConfirmed) -> Response:
         signing = ctx.container.acts.signing
         return await signing.number_pdf(request, form.idempotency_key, decision_id, form.seen_revision)
 
+    await run_in_threadpool(ctx.get_visible_decision, decision_id)
     return await respond_with_ticket(ctx, decision_id, number)
 
 

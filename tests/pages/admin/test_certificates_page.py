@@ -58,7 +58,7 @@ async def test_a_signer_can_test_signing_on_a_sample_page(visitor, populated):
         visitor.cookies.clear()
         page = await open_as(visitor, login, "/signing/test")
         assert "Chưa thử ký" in page.text  # "Not tested yet"
-        here, outside = (form for form in page.forms if "/signing/test/" in form.action)
+        here, _token, outside = (form for form in page.forms if "/signing/test/" in form.action)
         wrong = await visitor.post(here.action, data=here.fields | {"secret": "0"})
         assert "Mật khẩu hoặc mã PIN không đúng" in wrong.text  # "The password or PIN is wrong"
         blank = (await visitor.get(f"{outside.action}/papers/test")).content

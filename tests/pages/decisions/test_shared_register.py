@@ -104,5 +104,7 @@ async def test_a_decision_that_was_numbered_meanwhile_is_not_sealed_before_the_c
 
     answer = await seal(client, form, number="601")
 
-    form = read_page(answer.text).form("issue")
-    assert (answer.status_code, "600/QĐ-UBND" in form.text, "number" in form.fields) == (409, True, False)
+    page = read_page(answer.text)
+    assert answer.status_code == 409
+    assert "600/QĐ-UBND" in answer.text.partition('<aside class="pane"')[2]
+    assert "number" not in page.form("issue").fields

@@ -16,8 +16,8 @@ from playwright.async_api import expect
 from suyton.ports.documents import SEAL, SIGNATURE
 from suyton.process import find_free_port
 from tests.environments.browser import open_window
-from tests.pages.decisions import test_three_ways_to_sign as route
-from tests.pages.decisions.test_three_ways_to_sign import CLERK, PASSWORD, SIGNER, province  # noqa: F401
+from tests.pages.decisions import route_to_signature as route
+from tests.pages.decisions.route_to_signature import CLERK, PASSWORD, SIGNER
 from tests.support.not_run import needs_chromium
 from tests.support.papers.itext import OwnBox
 from tests.support.papers.pki import build_government_chain
@@ -66,7 +66,13 @@ class Program:
 
 
 @pytest.fixture
-def second_api(province, tmp_path):  # noqa: F811
+async def province(tmp_path):
+    async with route.start_province(tmp_path) as province:
+        yield province
+
+
+@pytest.fixture
+def second_api(province, tmp_path):
     port = find_free_port()
     settings = {
         "SUYTON_DATABASE_URL": f"sqlite:///{tmp_path / 'suyton.db'}",
@@ -103,7 +109,7 @@ async def press(page):
         await page.locator("form[data-socket] button").dblclick()
 
 
-async def test_one_button_signs_and_one_seals(province, second_api, browser, tmp_path):  # noqa: F811
+async def test_one_button_signs_and_one_seals(province, second_api, browser, tmp_path):
     keys = await route.enter_certificates(province, *build_government_chain())
     decision = await route.bring_to_signer(province)
     site = str(province.api.base_url).rstrip("/")

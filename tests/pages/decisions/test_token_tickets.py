@@ -25,7 +25,6 @@ pytestmark = [pytest.mark.slow, pytest.mark.timeout(300)]
 SIGNER = "pho-chu-tich"
 CLERK = "van-thu"
 OFFICE = seal_holder_id("bac-kan")
-TICKET_ROUTE = "/tickets/{account_id}/{decision_id}/{sha256}/{expires_at}/{hmac}/van-ban.pdf"
 
 
 @pytest.fixture
@@ -79,7 +78,11 @@ async def send_signed_copy(client, form, answer):
     return await submit_form(client, form, {}, {form.attributes["data-file-field"]: ("van-ban.pdf", signed_copy)})
 
 
-@pytest.mark.completes("/decisions/{decision_id}/signature/ticket", TICKET_ROUTE, status=200)
+@pytest.mark.completes(
+    "/decisions/{decision_id}/signature/ticket",
+    "/tickets/{account_id}/{decision_id}/{sha256}/{expires_at}/{hmac}/van-ban.pdf",
+    status=200,
+)
 async def test_a_ticket_alone_signs_nothing_and_ends_with_the_signature(client, program, draft_id, get_decision):
     form = await open_token_form(client, SIGNER, draft_id)
     ticket = await ask_for_ticket(client, form)
@@ -110,7 +113,7 @@ async def test_a_failed_seal_names_its_number_and_the_next_try_keeps_it(client, 
     form = page.form("token")
     answer = await sign_in_program(program, await ask_for_ticket(client, form), SEAL, SIGNER)
     page = read_page((await send_signed_copy(client, form, answer)).text)
-    assert f"a certificate of {SIGNER}, which is not linked" in page.words
+    assert f"a certificate of {SIGNER}, which is not linked to the signer or the seal" in page.words
     assert f"The number {number} is taken for this decision" in page.words
 
     form = page.form("token")
@@ -166,7 +169,7 @@ async def test_a_typed_number_is_used(client, signed_id, get_decision):
     assert get_decision(signed_id).number == "412/QĐ-UBND"
 
 
-@pytest.mark.parametrize("login", ["chu-tich", CLERK, "so-y-te"])
+@pytest.mark.parametrize("login", ["chu-tich", CLERK, "so-noi-vu"])
 async def test_only_the_signer_gets_a_ticket(client, draft_id, get_decision, login):
     form = await open_token_form(client, SIGNER, draft_id)
     assert (await ask_for_ticket(client, form, csrf="forged")).keys() == {"refusal"}

@@ -91,7 +91,7 @@ NOT_TRIED = {
         "/proposals/list",
         "/rounds/{round_id}/score-table/rows",
     ),  # a spreadsheet
-    *("hand_in_signed", "try-outside"),  # a file that another program has signed
+    *("hand_in_signed", "try-outside", "token", "try-token"),  # a file that another program has signed
     "subscribe",  # the service would call the address
     "verify",  # it only answers a question
     "confirm_accounts",  # it is offered only after a restore
@@ -106,6 +106,10 @@ NOT_REFUSED = {
     *("/links/{link_id}/drop", "/people/invitations/renewal", "/subjects/{subject_id}/staying"),  # only a button
     *("/rounds/{round_id}/score-table/rows", "/rounds/{round_id}/criteria", "/signing/all"),  # they lead to a form
     *("/rounds/{round_id}/score-table/sum", "/rounds/{round_id}/scores/sum", "/rounds/{round_id}/sheets/{unit_id}/sum"),
+    # They answer a script or the signing program, and show no page.
+    *("/decisions/{decision_id}/signature/ticket", "/decisions/{decision_id}/issue/ticket"),
+    "/signing/test/{fingerprint}/ticket",
+    "/tickets/{account_id}/{decision_id}/{sha256}/{expires_at}/{hmac}/van-ban.pdf",
     "/links",  # it is in the menu, and the browser checks its one field
 }
 """The routes that have no typed values to show again."""
