@@ -192,7 +192,7 @@ async def test_a_ticket_holds_only_for_its_account_decision_file_and_time(client
     paper = (await program.get(ticket["path"])).raise_for_status().content
     expired_ticket = await ask_for_ticket(client, form)
     assert (await program.get(expired_ticket["path"])).status_code == 409
-    assert "Hãy bấm lại" in (await upload(program, expired_ticket, paper))["Message"]  # "Press again"
+    assert "Hãy bắt đầu lại" in (await upload(program, expired_ticket, paper))["Message"]  # "Start again"
 
 
 async def test_only_a_page_with_the_button_may_open_the_socket(client, draft_id):
