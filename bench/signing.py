@@ -51,10 +51,13 @@ def _drafts(counter: Site, bloc: int) -> list[str]:
 
 def _one_by_one(person: SiteUser, path: str, decision_ids: list[str]) -> None:
     for decision_id in decision_ids:
+        person.fetch_json(f"/decisions/{decision_id}/briefing")
         person.post_act(f"/decisions/{decision_id}/{path}", f"{decision_id}:{path}", {"secret": KEY_PASSWORD})
 
 
 def _run_batch(person: SiteUser, act: str, decision_ids: list[str]) -> None:
+    for decision_id in decision_ids:
+        person.fetch_json(f"/decisions/{decision_id}/briefing")
     body = {"act": act, "decision_ids": decision_ids, "secret": KEY_PASSWORD}
     batch: Json = person.post_act("/signing-batches", f"batch:{act}", body)
     while batch["ended_at"] is None:

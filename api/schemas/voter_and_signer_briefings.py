@@ -7,7 +7,7 @@ from api.schemas.nomination_summary import VoteSummary
 from suyton.domain.decision.draft_review import ReviewStep
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.state import DecisionKind
-from suyton.services.queries.briefed_decisions import BriefingWarning
+from suyton.services.queries.briefed_decisions import BriefingWarning, OfficeWords
 
 
 @dataclass(frozen=True)
@@ -68,6 +68,8 @@ class DecisionBriefing:
     """In the decision's order, without those who were struck."""
     review_steps: tuple[ReviewStep, ...] = ()
     """The bodies that review the draft before its signer, in order, each with who cleared it and when."""
+    office_words: OfficeWords | None = None
+    """What a draft prints from the province's settings; null once it is signed."""
 
 
 @dataclass(frozen=True)

@@ -59,7 +59,7 @@ _STATEMENTS = {
         "nominations' last vote, or before their appraisal if there was no vote."
     ),
     Invariant.MONEY_FOLLOWS_DATE: (
-        "A prize is calculated from the base wage of its decision's day, as known at the signature. Of a person's "
+        "A prize is calculated from the base wage of its decision's day, as known at the numbering. Of a person's "
         "titles of one day, only the highest is paid."
     ),
     Invariant.ONE_SOURCE: (

@@ -72,7 +72,6 @@ REFUSALS_BY_REASON = {
     ],
     "The case changed after it was read. A program asks for this check with `expected_revision`.": [
         "case_moved",
-        "changed_since_read",
         "scores_moved",
     ],
     "The API takes a proposal without a standard, and the appraisal then finds one.": [
@@ -85,7 +84,6 @@ REFUSALS_BY_REASON = {
         "key_missing",
         "missing citation_editing chosen",
         "missing corrections_and_cancellations",
-        "missing signing sha256",
         "no_points_typed",
         "not_from_here",
         "paper_unread",

@@ -21,6 +21,7 @@ from api.web.middleware.body_limit import Endpoint, accepts_uploads_for_acts
 from api.web.templating import build_case_url
 from suyton.domain.case_references import parse_chain
 from suyton.domain.errors import AlreadyConsulted
+from suyton.domain.last_reading import NOTHING_READ, Reading
 from suyton.domain.nomination.next_stage import get_next_route_stage
 from suyton.domain.nomination.requests import Consult
 from suyton.domain.nomination.state import Nomination
@@ -78,8 +79,10 @@ async def submit_act_form(
             or (form.is_review_confirmation and not describe)
         )
         seen_revision = form.seen_revision if needs_unchanged_case else None
+        case_id = parse_chain(chain).id
+        requests = split_request_by_agency(form, request)
         return await submit_acts_in_order(
-            ctx, parse_chain(chain).id, form.idempotency_key, split_request_by_agency(form, request), seen_revision
+            ctx, case_id, form.idempotency_key, requests, seen_revision, form.get_shown(case_id)
         )
 
     return await handle_submitted_form(
@@ -112,6 +115,7 @@ async def submit_acts_in_order(
     idempotency_key: str,
     requests: Sequence[Request[Any]],
     seen_revision: int | None = None,
+    shown: Reading = NOTHING_READ,
 ) -> AnyReceipt:
     """Submit the acts in order and return the last receipt.
 
@@ -125,7 +129,7 @@ async def submit_acts_in_order(
         try:
             act_key = f"{idempotency_key}:{position}" if position else idempotency_key
             guarded_request = replace(request, expected_revision=None if receipts else expected_revision)
-            receipts.append(await ctx.container.acts.perform_act(case_id, act_key, guarded_request))
+            receipts.append(await ctx.container.acts.perform_act(case_id, act_key, guarded_request, shown))
         except AlreadyConsulted:
             if position == len(requests) - 1 and not receipts:
                 raise

@@ -1,5 +1,6 @@
 """The part of the page context that serves forms: their saved drafts, their errors and their file fields."""
 
+from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 from datetime import datetime
 from functools import cached_property
@@ -13,12 +14,14 @@ from api.pages.base.form_parsing import (
     Form,
     FormError,
     RedisplayedForm,
+    format_shown_field,
 )
 from api.pages.base.request_context import RequestContext
 from api.web.templating import build_case_url
 from suyton.adapters.persistence.accounts.form_drafts import DraftEdit, DraftRevision, FormDraft
 from suyton.adapters.spreadsheets.sandboxed_reading import TABLE_ENDINGS
 from suyton.domain.documents import is_importable_table_kind, list_usable_file_types
+from suyton.domain.last_reading import Reading
 
 
 @dataclass
@@ -32,6 +35,15 @@ class FormContext(RequestContext):
     _restores_drafts: bool = False
     invalid_field_labels: dict[str, str] = field(default_factory=dict)
     """The label of each field whose error the page has shown, by the field's name."""
+    shown_by_case_id: dict[str, Reading] = field(default_factory=dict)
+    """What this page shows of the cases that its forms can approve."""
+
+    @property
+    def shown_fields(self) -> Sequence[str]:
+        """The values that tell the service what was shown. A review passes on those of the page before it."""
+        if self.redisplayed_form and self.redisplayed_form.review:
+            return self.redisplayed_form.form.get_all_values("shown")
+        return [format_shown_field(case_id, reading) for case_id, reading in self.shown_by_case_id.items()]
 
     @cached_property
     def form_draft_path(self) -> str:

@@ -37,7 +37,9 @@ TicketInPath = Annotated[Ticket, Depends()]
 async def prepare_for_token(decision_id: str, ctx: PasskeyConfirmed) -> Response:
     async def prepare(form: Form) -> DocumentReference:
         signing = ctx.container.acts.signing
-        return await signing.prepare_pdf(ctx.actor, form.idempotency_key, decision_id, form.seen_revision)
+        return await signing.prepare_pdf(
+            ctx.actor, form.idempotency_key, decision_id, form.seen_revision, form.get_shown(decision_id)
+        )
 
     await run_in_threadpool(ctx.get_visible_decision, decision_id)
     return await respond_with_ticket(ctx, decision_id, prepare)
@@ -48,7 +50,9 @@ async def number_for_token(decision_id: str, ctx: PasskeyConfirmed) -> Response:
     async def number(form: Form) -> DocumentReference:
         request = parse_act_request(form, Number, ctx.actor)
         signing = ctx.container.acts.signing
-        return await signing.number_pdf(request, form.idempotency_key, decision_id, form.seen_revision)
+        return await signing.number_pdf(
+            request, form.idempotency_key, decision_id, form.seen_revision, form.get_shown(decision_id)
+        )
 
     await run_in_threadpool(ctx.get_visible_decision, decision_id)
     return await respond_with_ticket(ctx, decision_id, number)

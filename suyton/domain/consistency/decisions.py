@@ -151,7 +151,7 @@ def verify_prize_base_wage(
 ) -> Iterator[Violation]:
     """Check that the prizes were calculated from a base wage of the decision's day.
 
-    ``wage_tables`` are all that were ever in force: a wage entered after signing changes no prize.
+    ``wage_tables`` are all that were ever in force: a wage entered after the numbering changes no prize.
     """
     day = get_decision_date(decision)
     wages_vnd = {wage.vnd for table in wage_tables if (wage := find_base_wage(table, day))}

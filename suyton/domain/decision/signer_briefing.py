@@ -8,7 +8,7 @@ from enum import StrEnum
 from suyton.domain.audit import Entry
 from suyton.domain.award_check.warnings import SIMILAR_DEED
 from suyton.domain.decision.corrections import prints_same_words_twice
-from suyton.domain.decision.state import Recipient
+from suyton.domain.decision.state import Decision, Recipient
 from suyton.domain.invariants import Violation
 from suyton.domain.nomination.incidents.consultations import AgencyAnswer
 from suyton.domain.nomination.incidents.spelling_corrections import SpellingCorrection
@@ -121,6 +121,8 @@ class VoteRange:
 @dataclass(frozen=True)
 class Briefing:
     recipient_briefings: tuple[RecipientBriefing, ...]
+    earlier_drafts: tuple[Decision, ...] = ()
+    """Of a draft, those that last had its names and came back."""
 
     @property
     def unusual_first(self) -> list[RecipientBriefing]:

@@ -2,14 +2,27 @@
 
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
+from datetime import date
 from functools import cache
 
 from suyton.adapters.persistence.database import Database
+from suyton.domain.decision.changes_since_reading import hash_decision_content
+from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.signer_briefing import Briefing
 from suyton.domain.decision.state import Decision
+from suyton.domain.hashing import hash_text
+from suyton.domain.last_reading import Reading, hash_warning
+from suyton.domain.working_days import to_local_date
+from suyton.papers.decision import list_usual_copy_recipients
+from suyton.papers.issuing_office import IssuingOffice
 from suyton.services.papers.decisions import add_expected_prizes
 from suyton.services.papers.dependencies import PaperSources, Reader
-from suyton.services.queries.signer_briefings import DecisionWarning, list_decision_warnings, load_briefings
+from suyton.services.queries.signer_briefings import (
+    DecisionWarning,
+    list_decision_warnings,
+    list_redraft_warnings,
+    load_briefings,
+)
 from suyton.services.texts.briefing_text import format_unusual_fact
 from suyton.wording import Language, Wording
 
@@ -27,6 +40,28 @@ class BriefingWarning:
     """The nomination that it concerns; null if it concerns the whole decision."""
     text: str
     """The warning in the caller's language."""
+    earlier_draft_id: str | None = None
+    """The draft that came back, and with which it compares this one; otherwise null."""
+
+
+@dataclass(frozen=True)
+class OfficeWords:
+    """What a decision prints from its province's settings."""
+
+    issuer: str
+    """The body in the letterhead."""
+    place: str
+    """The place of issue."""
+    authority: str
+    """Who decides."""
+    legal_bases: tuple[str, ...]
+    """Those that are in force today."""
+    proposed_by: str
+    """The title of the standing body's head."""
+    carried_out_by: tuple[str, ...]
+    """Who must carry the decision out, besides those whom it names."""
+    copies_to: tuple[str, ...]
+    """Who gets a copy."""
 
 
 @dataclass(frozen=True)
@@ -35,6 +70,8 @@ class BriefedDecision:
     """A draft has the names and prizes that a signature would print now."""
     briefing: Briefing
     decision_warnings: tuple[DecisionWarning, ...]
+    office_words: OfficeWords | None
+    """None once the decision is signed, because its PDF then has them."""
 
     @property
     def warnings_to_weigh(self) -> list[DecisionWarning]:
@@ -46,16 +83,27 @@ class BriefedDecision:
 
     def format_warnings(self, wording: Wording, language: Language) -> tuple[BriefingWarning, ...]:
         """List the warnings about the whole decision, and then those about each recipient, the gravest first."""
-        warnings = [
-            BriefingWarning(warning.code, None, wording.format_message(language, warning.message_key, **warning.facts))
-            for warning in self.decision_warnings
-        ]
+        warnings = []
+        for warning in self.decision_warnings:
+            text = wording.format_message(language, warning.message_key, **warning.facts)
+            warnings.append(BriefingWarning(warning.code, None, text, warning.earlier_draft_id))
         for recipient_briefing in self.briefing.unusual_first:
             nomination_id = recipient_briefing.recipient.nomination_id
             for fact in recipient_briefing.unusual_facts:
                 text = format_unusual_fact(wording, language, fact)
                 warnings.append(BriefingWarning(fact.kind.value, nomination_id, text))
         return tuple(warnings)
+
+    def to_reading(self, wording: Wording) -> Reading:
+        words = {hash_decision_content(self.decision)}
+        if self.office_words:
+            words.add(hash_text(repr(self.office_words)))
+
+        warnings = {hash_warning("remark", remark) for remark in self.decision.review.remarks}
+        for warning in self.format_warnings(wording, "vi"):
+            if warning.code not in NUMBERING_WARNING_CODES:
+                warnings.add(hash_warning(warning.code, f"{warning.nomination_id} {warning.text}"))
+        return Reading(self.decision.revision, frozenset(words), frozenset(warnings))
 
     def format_warnings_with_names(self, wording: Wording, language: Language) -> list[BriefingWarning]:
         """List the warnings, each beginning with the recipient whom it concerns."""
@@ -86,15 +134,34 @@ def load_briefed_decisions(
     briefings_by_id = load_briefings(database, sources.rulebooks, reader, priced_decisions, is_shown=is_shown)
 
     get_actor = cache(database.accounts.get_actor)
+    get_office = cache(sources.issuing_offices)
     briefed_decisions = {}
     for stored_decision, priced_decision in zip(stored_decisions, priced_decisions, strict=True):
         if briefing := briefings_by_id.get(stored_decision.id):
             signer_id = stored_decision.signer_id
             signer = reader.actor if reader.actor.account_id == signer_id else get_actor(signer_id)
-            warnings = list_decision_warnings(database, sources, stored_decision, priced_decision, signer, reader.at)
             decision = _with_briefed_names(priced_decision, briefing)
-            briefed_decisions[decision.id] = BriefedDecision(decision, briefing, tuple(warnings))
+            warnings = (
+                *list_decision_warnings(database, sources, stored_decision, priced_decision, signer, reader.at),
+                *list_redraft_warnings(decision, briefing.earlier_drafts),
+            )
+            office_words = _find_office_words(get_office(decision.province_id), decision, to_local_date(reader.at))
+            briefed_decisions[decision.id] = BriefedDecision(decision, briefing, warnings, office_words)
     return briefed_decisions
+
+
+def _find_office_words(office: IssuingOffice, decision: Decision, today: date) -> OfficeWords | None:
+    if decision.stage is not DecisionStage.IN_SIGNING:
+        return None
+    return OfficeWords(
+        issuer=" ".join(office.committee.lines),
+        place=office.place,
+        authority=office.authority,
+        legal_bases=tuple(office.list_legal_basis_texts(today)),
+        proposed_by=office.standing_body.full_head_title,
+        carried_out_by=office.carried_out_by,
+        copies_to=decision.copies_to or list_usual_copy_recipients(decision.kind, office),
+    )
 
 
 def _with_briefed_names(decision: Decision, briefing: Briefing) -> Decision:

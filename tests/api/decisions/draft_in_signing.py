@@ -11,7 +11,7 @@ CASE_CHANGED = (409, "case_changed")
 
 
 class Draft:
-    """A draft decision, with those who act on it."""
+    """A draft decision, with those who act on it. They read only what a test has them read."""
 
     @classmethod
     async def create(cls, client, case=None):
@@ -19,9 +19,9 @@ class Draft:
         draft = cls()
         draft.id = case["decision_id"]
         draft.path = f"/decisions/{draft.id}"
-        draft.office = await sign_in_client(client, "so-noi-vu")
-        draft.signer = await sign_in_client(client, "pho-chu-tich")
-        draft.clerk = await sign_in_client(client, "van-thu")
+        draft.office = await sign_in_client(client, "so-noi-vu", is_lazy=True)
+        draft.signer = await sign_in_client(client, "pho-chu-tich", is_lazy=True)
+        draft.clerk = await sign_in_client(client, "van-thu", is_lazy=True)
         return draft
 
     async def read_briefing(self):
