@@ -108,6 +108,27 @@ async def test_a_draft_that_was_drafted_again_links_to_its_successor_and_ticks_n
     assert "Thiếu căn cứ pháp lý" in (await open_as(client, HEAD, f"/decisions/{new_id}")).words
 
 
+async def test_a_new_draft_says_how_it_differs_from_the_one_that_came_back(own_province):
+    client = own_province.client
+    leaves, stays, reworded, joins = await nominate(client, "Hà Văn An", "Hà Văn Bình", "Hà Văn Cường", "Lý Thị Mới")
+    old_path = await draft(client, [leaves, stays, reworded])
+    await act_as(client, SIGNER, f"{old_path}/sending-back", reason="Sửa thành tích")
+    await wait_for_stage(client, [leaves, stays, reworded], "awaiting_decision")
+    path = await draft(client, [stays, reworded, joins])
+    await act_as(client, STANDING_BODY, f"{path}/merits", merit="Đã dập cháy", nomination_ids=[reworded])
+
+    briefing = await (await sign_in_client(client, SIGNER)).read(f"{path}/briefing")
+    changes = {warning["code"]: warning for warning in briefing["warnings"] if warning["earlier_draft_id"]}
+    names_by_code = {"redraft_left": "Hà Văn An", "redraft_reworded": "Hà Văn Cường", "redraft_joined": "Lý Thị Mới"}
+    assert changes.keys() == names_by_code.keys()
+    page = await open_as(client, SIGNER, "/signing")
+    assert old_path in page.links
+    for code, name in names_by_code.items():
+        assert name in changes[code]["text"]
+        assert "Hà Văn Bình" not in changes[code]["text"]
+        assert changes[code]["text"] in page.words
+
+
 async def test_whoever_has_had_a_draft_is_notified_and_warned_of_the_names_that_left_it(own_province):
     client = own_province.client
     await appoint_reviewer(own_province, HEAD, STANDING_BODY)

@@ -1,4 +1,4 @@
-"""A wage that is entered later reaches every draft, and nothing that is signed."""
+"""A wage that is entered later reaches every draft, and stops the numbering of what was signed without it."""
 
 import httpx
 import pytest
@@ -53,7 +53,7 @@ async def test_a_decisions_prizes_follow_the_current_base_wage_until_the_signatu
         page = await open_page(browser, "/signing")
         # In English: "the base wage changed from 2,530,000 to 2,750,000 dong"
         assert "mức lương cơ sở đổi từ 2.530.000 thành 2.750.000 đồng" in read_words(page)
-        assert page.form("sign").value("words") != form.value("words"), "the earlier page can no longer sign it"
+        assert page.form("sign").value("shown") != form.value("shown"), "the earlier page can no longer sign it"
         assert "43.330.000 đ" in read_words(page.form("sign"))
         refused = await do_with_retries(signer, f"{draft}/signature", {"secret": SECRET}, 409)
         assert read_problem(refused) == (409, "read_otherwise")
@@ -62,6 +62,9 @@ async def test_a_decisions_prizes_follow_the_current_base_wage_until_the_signatu
         await do_with_retries(signer, f"{draft}/signature", {"secret": SECRET})
 
         await enter_wage(admin, "2900000")
+        refused = await do_with_retries(clerk, f"{draft}/issue", {"secret": SECRET}, 409)
+        assert read_problem(refused) == (409, "wage_changed")
+        await enter_wage(admin, "2750000")
         await do_with_retries(clerk, f"{draft}/issue", {"secret": SECRET})
         paid = await standing_body.read(draft)
         assert paid["total_vnd"] == 43_330_000

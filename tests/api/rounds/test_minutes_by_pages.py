@@ -145,6 +145,8 @@ async def test_swapped_rows_are_corrected_after_the_report(bloc, own_province):
     assert round_["next_acts"][-1]["body"] == {"replaces": round_["ballot_id"]}
 
     await enter_minutes(bloc, type_row(bloc, DEPUTY, 3) | type_row(bloc, UNIT, 2) | {"reason": "Nhầm dòng"}, scan=None)
+    warnings = (await bloc.office.read(f"{false_winner}/eligibility"))["warnings"]
+    assert "count_correction_waiting" in [warning["code"] for warning in warnings]
     assert (await confirm_minutes(bloc)).count("Thay đổi. Trước đây") == 2  # "Changes. Until now"
     await wait_for_stage(bloc, false_winner, "not_acclaimed")
     await bloc.post_act_ok("report", {})

@@ -10,7 +10,6 @@ from zipfile import ZipFile
 
 import pytest
 
-from suyton.domain.decision.changes_since_reading import hash_decision_content
 from suyton.domain.decision.requests import UnpublishDecision
 from suyton.domain.decision.state import DecisionKind
 from suyton.services.acts.signing import SigningActs
@@ -120,18 +119,15 @@ async def test_one_tick_does_not_publish_a_cancellation_that_is_left_alone_in_th
     change_kind(registrar, DecisionKind.CANCEL)
     registrar.sign_decision(registrar.database.case_queries.get_decision("d-1"))
     fields = (await open_as(visitor, "van-thu", "/signing/all?act=issue")).form("issue").untouched
-    listed = [value for value in fields["listed"] if value.startswith("d-8:")]
     assert fields["publish"] == ["yes"]
-    assert (await visitor.post("/signing", data=fields | {"listed": listed, "secret": SECRET})).is_redirect
+    assert (await visitor.post("/signing", data=fields | {"listed": "d-8", "secret": SECRET})).is_redirect
     assert await wait_until(lambda: publish_by_id, bool) == {"d-8": False}
 
 
 async def test_the_clerk_can_publish_the_cancellation_that_lies_open(registrar, visitor, publish_by_id):
     change_kind(registrar, DecisionKind.CANCEL)
     form = (await open_as(visitor, "van-thu", "/signing")).form("issue")
-    decision = registrar.database.case_queries.get_decision("d-8")
-    shown = {"words": hash_decision_content(decision), "sha256": decision.signed_paper.sha256}  # its file is not stored
-    assert (await submit_form(visitor, form, shown | {"which": "this", "publish": "yes", "secret": SECRET})).is_redirect
+    assert (await submit_form(visitor, form, {"which": "this", "publish": "yes", "secret": SECRET})).is_redirect
     assert await wait_until(lambda: publish_by_id, bool) == {"d-8": True}
 
 

@@ -4,6 +4,7 @@ import subprocess
 import sys
 from collections.abc import Iterator
 from dataclasses import replace
+from functools import partial
 from pathlib import Path
 
 import pytest
@@ -28,6 +29,8 @@ from suyton.adapters.persistence.tables.base import get_type_adapter
 from suyton.adapters.persistence.tables.cases import NominationRow
 from suyton.adapters.persistence.tables.messages import MessageRow
 from suyton.domain.audit_exceptions import DECLARED_DEPARTURES, EXCEPTION_RULES
+from suyton.domain.hashing import hash_text
+from suyton.domain.last_reading import Reading, hash_warning
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.working_days import HANOI
 from suyton.process import CannotStart
@@ -195,6 +198,27 @@ def test_units_are_settled_where_their_blocs_are(blank_url):
         old.migrate()
         assert old.case_queries.list_round_ids_of_units_or_blocs(["so-y-te"]) == {"2023.vhxh"}
         assert old.case_queries.get_province_of_unit("so-y-te").id == "bac-kan"
+
+
+def test_the_readings_of_a_case_become_one_row(blank_url):
+    finding = f"namesake:{hash_text('facts')}"
+    with Database.connect(blank_url) as database:
+        migrate_schema(database.engine, "0065")
+        columns = "account_id, chain, revision, content_hash, warnings, is_complete"
+        for values in (
+            "'nomination:n', 3, '', '', TRUE",
+            f"'nomination:n/findings', 0, '', '{finding}', TRUE",
+            "'decision:d', 2, 'words', '', TRUE",
+            "'form:key', 0, '', '', TRUE",
+        ):
+            run_sql(database, f"INSERT INTO readings ({columns}) VALUES ('a', {values})")
+        run_sql(database, "INSERT INTO read_papers (account_id, decision_id, sha256) VALUES ('a', 'd', 'file')")
+        database.migrate()
+
+        find_reading = partial(database.readings.find_last, "a")
+        assert find_reading("nomination:n") == Reading(3, warnings=frozenset({hash_warning("namesake", "facts")}))
+        assert find_reading("decision:d") == Reading(2, frozenset({"words"}), file_hash="file")
+        assert len(read_column(database, "SELECT chain FROM readings")) == 2
 
 
 def test_a_blank_database_is_not_ready(blank_url):
