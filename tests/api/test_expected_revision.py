@@ -54,7 +54,7 @@ async def test_an_undo_left_open_does_not_take_back_a_later_act(anonymous_client
     receipt = read_page((await submit_and_follow(anonymous_client, passing, **PASSED)).text).form("take_back")
     recent = (await open_page(anonymous_client, "/recent")).forms
     (listed,) = [form for form in recent if f"/{case}/acts/" in form.action]
-    await colleague.post_act_ok(f"/nominations/{case}/refusal", WHY)
+    await colleague.post_act_ok(f"/nominations/{case}/refusal", WHY | {"ground": "standards"})
     for undo in (receipt, listed):
         answer = await submit_and_follow(anonymous_client, undo)
         assert answer.is_client_error
@@ -69,7 +69,7 @@ async def test_an_undo_takes_back_a_colleagues_act_only_if_it_names_the_revision
     await standing_body.post_act_ok(f"{path}/consultations", QUESTION)
     await standing_body.post_act_ok(f"{path}/taking-back", {})
     await standing_body.post_act_ok(f"{path}/consultations", QUESTION)
-    await colleague.post_act_ok(f"{path}/refusal", WHY)
+    await colleague.post_act_ok(f"{path}/refusal", WHY | {"ground": "standards"})
 
     assert read_problem(await standing_body.post_act(f"{path}/taking-back", {})) == (409, "acted_on_since")
     assert read_stage(service, case) == "refused"
@@ -98,7 +98,7 @@ async def test_the_undo_of_a_batch_leaves_what_a_colleague_did(anonymous_client,
         anonymous_client, await review_many(anonymous_client, "pass_appraisal", cases), **PASSED
     )
     (link,) = [link for link in read_page(done.text).links if link.startswith("/many?act=take_back")]
-    await colleague.post_act_ok(f"/nominations/{cases[0]}/refusal", WHY)
+    await colleague.post_act_ok(f"/nominations/{cases[0]}/refusal", WHY | {"ground": "standards"})
     undo = (await open_page(anonymous_client, link)).form("take_back")
     assert set(undo.fields["nomination_id"]) == set(cases[1:])
     await colleague.post_act_ok(f"/nominations/{cases[1]}/return", WHY)

@@ -105,4 +105,4 @@ async def test_the_overlay_of_son_ha_starts_and_gives_new_cases_a_new_edition(tm
     async with serve_upgraded(tmp_path, "son-ha") as province:
         new = await propose_flag(province, "so-giao-duc")
         assert await read_edition(province, new) == await read_edition(province, old) + "+r2"
-        await province.post_act_ok(f"{old}/refusal", {"reason": "Thiếu số liệu"})
+        await province.post_act_ok(f"{old}/refusal", {"reason": "Thiếu số liệu", "ground": "standards"})

@@ -9,6 +9,7 @@ import pytest
 
 from suyton.domain.errors import NotAuthorised, ReasonMissing, WrongStage
 from suyton.domain.nomination import procedure as nomination_procedure
+from suyton.domain.nomination.outcomes.codes import RefusalGround
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.requests import Refuse
 from suyton.domain.nomination.state import build_role_scopes
@@ -157,5 +158,5 @@ def test_an_outsider_learns_nothing_of_the_stage():
     outsider = Actor("x", "X")
     for stage in NominationStage:
         with pytest.raises(NotAuthorised) as refusal:
-            Refuse(outsider, "why").require_permission(cases.build_nomination(stage), NOW)
+            Refuse(outsider, "why", RefusalGround.STANDARDS).require_permission(cases.build_nomination(stage), NOW)
         assert "stage" not in refusal.value.facts

@@ -198,7 +198,9 @@ async def test_a_council_member_agrees_to_all_but_two_in_6_taps(browser, live_se
 
 async def test_a_dossier_refused_by_mistake_is_brought_back_in_3_clicks(browser, live_service):
     (case,) = await propose_people(live_service, "so-tu-phap", "movement", ["Nông Văn Lành"])
-    await do_act_as(live_service, "so-noi-vu", f"/nominations/{case}/refusal", {"reason": "Nhầm hồ sơ"})
+    await do_act_as(
+        live_service, "so-noi-vu", f"/nominations/{case}/refusal", {"reason": "Nhầm hồ sơ", "ground": "standards"}
+    )
     async with open_browser_as(browser, live_service.base_url, "so-noi-vu") as clerk:
         mouse = Mouse(clerk)
         await mouse.tick(clerk.page.locator(".me > summary"))

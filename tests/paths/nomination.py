@@ -5,6 +5,7 @@ import asyncio
 from suyton.domain.audit import Receipt
 from suyton.domain.ballot.ballot import Choice
 from suyton.domain.errors import AlreadySigned, WrongStage
+from suyton.domain.nomination.outcomes.codes import RefusalGround
 from suyton.domain.nomination.requests import Refuse, Resubmit, ReturnForSupplement
 from tests.factories.blanks import FLAG
 from tests.paths import over_time
@@ -146,6 +147,6 @@ async def quorum_missed_in_the_bloc(office: Office) -> None:
 
 async def refused_at_appraisal(office: Office) -> None:
     nomination = await office.create_nomination_at("in_appraisal")
-    await office.act_on_nomination(nomination, Refuse(office.standing, "Không đúng đối tượng"))
+    await office.act_on_nomination(nomination, Refuse(office.standing, "Không đúng đối tượng", RefusalGround.STANDARDS))
     assert office.get_stage(nomination) == "refused"
     await office.wait_for_notice(FIRST_UNIT, "nomination_refused")

@@ -5,6 +5,7 @@ import pytest
 from suyton.domain.ballot.ballot import Choice
 from suyton.domain.decision.requests import TakeBackDraft
 from suyton.domain.errors import ActedOnSince
+from suyton.domain.nomination.outcomes.codes import RefusalGround
 from suyton.domain.nomination.requests import PassAppraisal, Refuse, Resubmit, ReturnForSupplement, TakeBack
 from suyton.domain.round.requests import TakeBackRoundAct
 from suyton.domain.sitting.requests import AddItems, CorrectPresence, RecordOpinion, TakeBackSittingAct
@@ -44,7 +45,7 @@ async def returned_by_mistake(office: Office) -> None:
 async def refused_by_mistake(office: Office) -> None:
     """The case was over, and goes on as if nothing had been."""
     nomination = await office.create_nomination_at("in_appraisal")
-    await office.act_on_nomination(nomination, Refuse(office.standing, "Không đúng đối tượng"))
+    await office.act_on_nomination(nomination, Refuse(office.standing, "Không đúng đối tượng", RefusalGround.STANDARDS))
     await office.wait_for_notice(FIRST_UNIT, "nomination_refused")
     await office.reopen_nomination(nomination, TakeBack(office.standing, "Nhầm hồ sơ"))
     assert office.get_stage(nomination) == "in_appraisal"

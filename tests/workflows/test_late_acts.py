@@ -6,6 +6,7 @@ import pytest
 
 from suyton.domain.decision.requests import TakeBackDraft, WordMerit
 from suyton.domain.errors import CaseChanged
+from suyton.domain.nomination.outcomes.codes import RefusalGround
 from suyton.domain.nomination.requests import Refuse, TakeBack
 from suyton.domain.round.requests import TakeBackRoundAct
 from suyton.domain.sitting.requests import TakeBackSittingAct
@@ -47,7 +48,7 @@ async def test_an_outdated_withdrawal_of_a_draft_is_refused(office):
 
 async def test_a_case_goes_on_if_it_is_reopened_as_the_wait_for_that_ends(office, monkeypatch):
     nomination = await office.create_nomination_at("in_appraisal")
-    await office.act_on_nomination(nomination, Refuse(office.standing, "Không đúng đối tượng"))
+    await office.act_on_nomination(nomination, Refuse(office.standing, "Không đúng đối tượng", RefusalGround.STANDARDS))
     await office.wait_for_workflow_end(nomination)
     # The wait ends at once, while the act that came with the start is still being written.
     monkeypatch.setattr(timeouts_and_retries, "START_WITHIN", timedelta())

@@ -72,7 +72,7 @@ def build_act_form_options(
             intro_sentences=_list_return_warnings(ctx, nomination),
         ),
         nomination_requests.CorrectSpelling: _build_spelling_form_options(ctx, view, offered_requests),
-        nomination_requests.Refuse: FormOptions(required={"ground": True}, is_irreversible=True),
+        nomination_requests.Refuse: FormOptions(is_irreversible=True),
         nomination_requests.Complain: FormOptions(
             intro_sentences=[say("page.incident.answered_by", role=get_complaint_answerer_role(nomination))]
         ),

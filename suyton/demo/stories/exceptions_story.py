@@ -66,7 +66,7 @@ def play_late_dossier(player: StoryPlayer, award_id: str) -> None:
 def play_undone_refusal(player: StoryPlayer, nomination_id: str) -> None:
     """Refuse the wrong dossier at its appraisal, and undo that."""
     path = f"/nominations/{nomination_id}"
-    refusal = {"reason": "Báo cáo không có số liệu."}
+    refusal = {"reason": "Báo cáo không có số liệu.", "ground": "standards"}
     remark = {"remark": "Ghi nhầm sang hồ sơ của đơn vị khác."}
     player.perform_act(STANDING_OFFICER, f"{path}/refusal", step="refusal", body=refusal, message="Thẩm định không đạt")
     player.perform_act(

@@ -202,14 +202,14 @@ def build_verdict_audit_facts(verdict: Verdict, appraiser_name: str) -> dict[str
     }
 
 
-def choose_refusal_outcome(ground: RefusalGround | None, judgement: Judgement | None) -> Outcome:
+def choose_refusal_outcome(ground: RefusalGround, judgement: Judgement | None) -> Outcome:
     """Return the outcome code of a refusal. The judgement may identify the missed standard."""
-    if judgement is not None and ground in {None, RefusalGround.STANDARDS}:
+    if judgement is not None and ground is RefusalGround.STANDARDS:
         if _is_already_rewarded(judgement):
             return Outcome.REFUSED_DUPLICATE_ACHIEVEMENT
         if _fails_for_reused_initiative(judgement.verdict):
             return Outcome.REFUSED_INITIATIVE_USED
-    return Outcome.REFUSED if ground is None else Outcome(f"refused_{ground.value}")
+    return Outcome(f"refused_{ground.value}")
 
 
 def _is_already_rewarded(judgement: Judgement) -> bool:

@@ -44,7 +44,16 @@ async def test_a_refusal_names_only_fields_that_the_request_has(anonymous_client
         f"{where}/consultations", {"agency_id": "bao-hiem", "question": "?", "answer_by": "2020-01-01"}
     )
     assert late.json()["concerns"] == ["answer_by"]
-    assert (await body.post_act(f"{where}/refusal", {"reason": " "})).json()["concerns"] == ["reason"]
+    unexplained = await body.post_act(f"{where}/refusal", {"reason": " ", "ground": "dossier"})
+    assert unexplained.json()["concerns"] == ["reason"]
+
+
+async def test_a_refusal_needs_its_ground(anonymous_client):
+    where = await propose_for_appraisal(await sign_in_client(anonymous_client, UNIT), "Vá đê")
+    body = await sign_in_client(anonymous_client, "so-noi-vu")
+    answer = await body.post_act(f"{where}/refusal", {"reason": "Có vi phạm"})
+    assert read_problem(answer) == (422, "request_invalid")
+    assert "ground" in answer.json()["detail"]
 
 
 async def test_each_office_is_offered_only_the_answers_that_it_may_give(anonymous_client):

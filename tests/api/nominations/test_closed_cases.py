@@ -45,8 +45,8 @@ UNTIL = {"until": format_days_ahead(9), "reason": "Thử"}
 CLOSED = [
     ("ban-dan-toc", f"/nominations/{NOMINATION}/withdrawal", REASON, "wrong_stage"),
     ("so-y-te", f"/nominations/{NOMINATION}/withdrawal", REASON, "not_authorised"),
-    ("so-noi-vu", f"/nominations/{NOMINATION}/refusal", REASON, "wrong_stage"),
-    ("truong-khoi", f"/nominations/{NOMINATION}/refusal", REASON, "not_authorised"),
+    ("so-noi-vu", f"/nominations/{NOMINATION}/refusal", REASON | {"ground": "standards"}, "wrong_stage"),
+    ("truong-khoi", f"/nominations/{NOMINATION}/refusal", REASON | {"ground": "standards"}, "not_authorised"),
     ("so-noi-vu", f"/nominations/{NOMINATION}/appraisal", {}, "wrong_stage"),
     ("truong-khoi", "/rounds/{round}/report", {}, "wrong_stage"),
     ("truong-khoi", "/rounds/{round}/ballot", {"closes_at": format_days_ahead(1)}, "wrong_stage"),

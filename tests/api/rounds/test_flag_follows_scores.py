@@ -304,7 +304,7 @@ async def test_a_former_leader_is_not_submitted_to_the_chairman_and_is_notified_
     assert name in " ".join((await own_province.read_paper(sitting, "submission_to_chairman", "papers")).split())
     await correct_score(bloc, 98)
     await read_hold(bloc, former)
-    await bloc.office.post_act_ok(f"{former}/refusal", {"reason": "Không còn dẫn đầu"})
+    await bloc.office.post_act_ok(f"{former}/refusal", {"reason": "Không còn dẫn đầu", "ground": "standards"})
     assert name not in " ".join((await own_province.read_paper(sitting, "submission_to_chairman", "papers")).split())
     await correct_score(bloc, 89)
     for reader in (bloc.office, await own_province.sign_in(LEADER)):

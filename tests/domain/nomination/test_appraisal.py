@@ -89,9 +89,8 @@ def test_only_the_nearest_ground_and_the_general_rules_are_mentioned():
 def test_a_refusal_on_standards_names_the_achievement_rewarded_before():
     case = replace(CASE, achievement_id="lu")
     rewarded = replace(RATED, honours=(Honour("title", 2020, achievement_id="lu"),))
-    for refusal_ground in (None, RefusalGround.STANDARDS):
-        outcome = choose_refusal_outcome(refusal_ground, judge_case(rewarded, case))
-        assert outcome is Outcome.REFUSED_DUPLICATE_ACHIEVEMENT
+    outcome = choose_refusal_outcome(RefusalGround.STANDARDS, judge_case(rewarded, case))
+    assert outcome is Outcome.REFUSED_DUPLICATE_ACHIEVEMENT
     other = choose_refusal_outcome(RefusalGround.DOSSIER, judge_case(rewarded, case))
     assert other is Outcome.REFUSED_DOSSIER
 
@@ -99,20 +98,19 @@ def test_a_refusal_on_standards_names_the_achievement_rewarded_before():
 def test_a_refusal_names_an_achievement_that_another_live_case_has():
     evidence = Evidence(RATED, achievement_used_by="n-9")
     held = judge_nomination_eligibility(CASE, evidence, RULES, NOW)
-    assert choose_refusal_outcome(ground=None, judgement=held) is Outcome.REFUSED_DUPLICATE_ACHIEVEMENT
+    assert choose_refusal_outcome(RefusalGround.STANDARDS, held) is Outcome.REFUSED_DUPLICATE_ACHIEVEMENT
 
 
 def test_a_refusal_names_the_initiative_used_before_where_one_is_missing():
     case = replace(CASE, ground_id="by_initiative", initiatives=("sk-1",))
     used = Initiative("sk-1", name="", scope="provincial", recognised_on=date(CASE.year, 2, 1), used_for="n-0")
     spent = replace(CLOSED, initiatives=(used,))
-    assert choose_refusal_outcome(ground=None, judgement=judge_case(spent, case)) is Outcome.REFUSED_INITIATIVE_USED
+    assert choose_refusal_outcome(RefusalGround.STANDARDS, judge_case(spent, case)) is Outcome.REFUSED_INITIATIVE_USED
     unspent = replace(CLOSED, initiatives=(replace(used, used_for=""),))
-    assert choose_refusal_outcome(ground=None, judgement=judge_case(unspent, case)) is Outcome.REFUSED
+    assert choose_refusal_outcome(RefusalGround.STANDARDS, judge_case(unspent, case)) is Outcome.REFUSED_STANDARDS
 
 
-def test_a_refusal_of_a_case_that_was_not_judged_says_what_it_always_said():
-    assert choose_refusal_outcome(ground=None, judgement=None) is Outcome.REFUSED
+def test_a_refusal_of_a_case_that_was_not_judged_names_its_ground():
     for refusal_ground in RefusalGround:
         assert choose_refusal_outcome(refusal_ground, judgement=None) is Outcome(f"refused_{refusal_ground.value}")
 

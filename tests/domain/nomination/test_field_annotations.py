@@ -9,6 +9,7 @@ from suyton.domain.nomination import requests as of_nomination
 from suyton.domain.nomination.field_annotations import Past, ReadBy, map_field_disclosures, reset_undisclosed_fields
 from suyton.domain.nomination.history.as_of import rewind_nomination
 from suyton.domain.nomination.incidents.holds import HoldCause, HoldConclusion
+from suyton.domain.nomination.outcomes.codes import RefusalGround
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.redaction import (
     redact_entry_for_other_units,
@@ -31,7 +32,7 @@ REQUESTS_IN_ORDER = (
     of_nomination.Resubmit(UNIT_OFFICER, summary="", dossier=(build_document("copy"),), remark="here it is"),
     OPEN_HOLD,
     of_nomination.CloseHold(STANDING_OFFICER, "h1", HoldConclusion.NO_FAULT, "nothing found"),
-    of_nomination.Refuse(STANDING_OFFICER, "not enough"),
+    of_nomination.Refuse(STANDING_OFFICER, "not enough", RefusalGround.STANDARDS),
     of_nomination.KeepDossier(STANDING_OFFICER, date(2040, 1, 1), "a court asks for it"),
     of_nomination.KeepDossier(STANDING_OFFICER, date(2050, 1, 1), "it still does"),
 )

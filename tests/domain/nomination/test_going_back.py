@@ -145,7 +145,7 @@ def test_a_consultation_lapses_with_its_case_and_gets_a_new_deadline_when_the_ca
 @pytest.mark.parametrize(("at", "keeps_deadline"), [(NOW + DAY, True), (MONTH_LATER, False)])
 def test_an_undone_refusal_gives_an_agency_its_deadline_back_unless_that_has_passed(at, keeps_deadline):
     asking = consult()
-    refused = apply_requests(asking, requests.Refuse(STANDING_OFFICER, "Nhầm"))
+    refused = apply_requests(asking, requests.Refuse(STANDING_OFFICER, "Nhầm", RefusalGround.STANDARDS))
     (consultation,) = apply_requests(
         refused, requests.TakeBack(STANDING_OFFICER, before=asking), at=at
     ).open_consultations
@@ -179,7 +179,7 @@ def test_the_office_cannot_refuse_a_dossier_that_the_bloc_returned():
     returned = replace(build_nomination(Stage.RETURNED), award_id=MERIT)
     assert requests.Refuse not in list_possible_requests(returned, STANDING_OFFICER, NOW)
     with pytest.raises(errors.WrongStage):
-        apply_requests(returned, requests.Refuse(STANDING_OFFICER, "Không bổ sung"))
+        apply_requests(returned, requests.Refuse(STANDING_OFFICER, "Không bổ sung", RefusalGround.STANDARDS))
 
 
 @pytest.mark.parametrize("stage", [Stage.AWAITING_FRESH_BALLOT, Stage.AWAITING_UNIT_DECISION])
@@ -213,7 +213,9 @@ def test_a_withdrawal_from_a_ballot_agenda_or_draft_is_final(stage):
 
 
 def test_whoever_was_to_answer_a_complaint_hears_that_it_was_undone():
-    refused = apply_requests(appraise(Station.DECISION), requests.Refuse(STANDING_OFFICER, "Chưa đủ tiêu chuẩn"))
+    refused = apply_requests(
+        appraise(Station.DECISION), requests.Refuse(STANDING_OFFICER, "Chưa đủ tiêu chuẩn", RefusalGround.STANDARDS)
+    )
     contested = apply_requests(refused, requests.Complain(UNIT_OFFICER, "Nhầm"))
     undo = requests.TakeBack(UNIT_OFFICER, before=refused)
     notices = NominationNotices(contested, NOW, Role.CHAIRMAN).list_for_act(undo, apply_requests(contested, undo))

@@ -55,7 +55,7 @@ class Outcome(StrEnum):
     COUNCIL_BELOW_THRESHOLD = "council_below_threshold"
     COUNCIL_OVER_QUOTA = "council_over_quota"
     COUNCIL_TIE_LOST = "council_tie_lost"
-    REFUSED = "refused"
+    REFUSED = "refused"  # a refusal that 2.0.0 or earlier stored without its ground
     REFUSED_OBJECT = "refused_object"
     REFUSED_STANDARDS = "refused_standards"
     REFUSED_DOSSIER = "refused_dossier"

@@ -49,7 +49,7 @@ class Refuse(OnNomination):
     """
 
     reason: Reason
-    ground: RefusalGround | None = None
+    ground: RefusalGround
     judgement: Annotated[Judgement | None, LookedUp] = None
     """The verdict on the record, which may identify the missed standard."""
     endpoint = Endpoint("/refusal", "Refuse a nomination")
@@ -60,7 +60,7 @@ class Refuse(OnNomination):
         return appraisal.choose_refusal_outcome(self.ground, self.judgement)
 
     def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
-        return Change(case, {} if self.ground is None else {"ground": self.ground.value})
+        return Change(case, {"ground": self.ground.value})
 
     @classmethod
     def is_called_for(cls, case: Nomination) -> bool:

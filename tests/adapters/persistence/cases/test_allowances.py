@@ -17,7 +17,7 @@ from suyton.domain.decision.state import DecisionKind
 from suyton.domain.errors import AllowanceBelowUse, AllowanceReasonNeeded, AllowanceUsedUp
 from suyton.domain.movement.requests import JoinMovement, LaunchMovement, SetMovementAllowance
 from suyton.domain.nomination import allowance_use
-from suyton.domain.nomination.outcomes.codes import CancellationGround
+from suyton.domain.nomination.outcomes.codes import CancellationGround, RefusalGround
 from suyton.domain.nomination.requests import (
     AnswerComplaint,
     Complain,
@@ -64,7 +64,7 @@ def test_an_ended_case_frees_its_place_and_cannot_come_back_to_a_full_allowance(
     with pytest.raises(AllowanceUsedUp):
         allowance_office.propose("an")
 
-    refused = allowance_office.request_as_standing_body(second, Refuse, "Chưa đạt")
+    refused = allowance_office.request_as_standing_body(second, Refuse, "Chưa đạt", RefusalGround.STANDARDS)
     third = allowance_office.propose("chi")
     with pytest.raises(AllowanceUsedUp):
         allowance_office.undo(refused)
@@ -75,7 +75,9 @@ def test_an_ended_case_frees_its_place_and_cannot_come_back_to_a_full_allowance(
 @pytest.mark.slow
 def test_a_complaint_is_upheld_although_the_place_is_gone_and_the_appraisal_needs_one(allowance_office):
     allowance_office.set_allowance(number=1)
-    refused = allowance_office.request_as_standing_body(allowance_office.propose("an"), Refuse, "Chưa đạt")
+    refused = allowance_office.request_as_standing_body(
+        allowance_office.propose("an"), Refuse, "Chưa đạt", RefusalGround.STANDARDS
+    )
     second = allowance_office.propose("binh")
     upheld = allowance_office.request_as_standing_body(
         allowance_office.request_as_unit(refused, Complain, "Khiếu nại"), AnswerComplaint, True, "Đúng"
@@ -102,7 +104,9 @@ def test_a_raised_allowance_serves_an_earlier_case_also_when_it_is_lowered_after
 
 def test_a_relaxed_allowance_serves_an_earlier_case(allowance_office):
     allowance_office.set_allowance(number=1)
-    refused = allowance_office.request_as_standing_body(allowance_office.propose("an"), Refuse, "Chưa đạt")
+    refused = allowance_office.request_as_standing_body(
+        allowance_office.propose("an"), Refuse, "Chưa đạt", RefusalGround.STANDARDS
+    )
     allowance_office.propose("binh")
     upheld = allowance_office.request_as_standing_body(
         allowance_office.request_as_unit(refused, Complain, "Khiếu nại"), AnswerComplaint, True, "Đúng"
@@ -172,7 +176,7 @@ def test_a_years_allowance_holds_across_sittings(allowance_office):
         allowance_office.draft_decision(
             "d1", (first, allowance_office.request_as_standing_body(third, JustifyExcess, "No reason helps"))
         )
-    allowance_office.request_as_standing_body(second, Refuse, "Hết suất")
+    allowance_office.request_as_standing_body(second, Refuse, "Hết suất", RefusalGround.STANDARDS)
     allowance_office.draft_decision("d2", (first, third))
 
 

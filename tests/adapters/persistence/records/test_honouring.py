@@ -20,7 +20,7 @@ from suyton.domain.errors import (
     Unknown,
 )
 from suyton.domain.nomination.acts_from_other_cases import ListAct
-from suyton.domain.nomination.outcomes.codes import CancellationGround
+from suyton.domain.nomination.outcomes.codes import CancellationGround, RefusalGround
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.requests import (
     AnswerComplaint,
@@ -239,7 +239,7 @@ def test_an_initiative_serves_several_titles_and_never_a_form_besides(database, 
 
 
 def apply_refusal(case: Nomination) -> Step[Nomination]:
-    return apply_with_key(case, Refuse(STANDING_OFFICER, "Chưa đủ tiêu chuẩn"), "no")
+    return apply_with_key(case, Refuse(STANDING_OFFICER, "Chưa đủ tiêu chuẩn", RefusalGround.STANDARDS), "no")
 
 
 def withdrawn(case: Nomination) -> Step[Nomination]:

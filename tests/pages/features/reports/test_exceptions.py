@@ -16,6 +16,7 @@ from suyton.adapters.features.reports.exceptions_store import ExceptionFilter
 from suyton.adapters.persistence.queries.visibility import EVERYTHING, Visibility
 from suyton.domain.exception_kinds import ExceptionKind
 from suyton.domain.nomination.incidents.waivers import Lateness
+from suyton.domain.nomination.outcomes.codes import RefusalGround
 from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.nomination.requests import PassAppraisal, Refuse, TakeBack, WaiveLateness, Withdraw
 from suyton.domain.working_days import HANOI
@@ -70,7 +71,12 @@ def record_exceptions(registrar, round_):
         cases[unit] = record(
             registrar, late, WaiveLateness(registrar.actor("chu-tich"), "Bão lũ"), build_time_in_march(2), **changes
         )
-    refused = record(registrar, cases[UNDONE], Refuse(standing_body, "Thiếu số liệu"), build_time_in_march(3))
+    refused = record(
+        registrar,
+        cases[UNDONE],
+        Refuse(standing_body, "Thiếu số liệu", RefusalGround.STANDARDS),
+        build_time_in_march(3),
+    )
     restored = record(registrar, refused, TakeBack(standing_body, "Bấm nhầm", cases[UNDONE]), build_time_in_march(4))
     unproven = {"verdict": "cannot_tell", "in_place_of": "thu-ky", "own_unit": "Sở Giáo dục"}
     passed = record(
