@@ -6,7 +6,12 @@ from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.rules.award_rules import CommendationKind
 from suyton.domain.rules.rulebook import AwardRule
 
-ACTS_ADDING_PAPERS = {NominationAct.PROPOSE, NominationAct.RESUBMIT, NominationAct.REPORT}
+ACTS_ADDING_PAPERS = {
+    NominationAct.PROPOSE,
+    NominationAct.RESUBMIT,
+    NominationAct.REPORT,
+    NominationAct.RECEIVE_MINUTES,
+}
 
 
 def check_dossier_complete(

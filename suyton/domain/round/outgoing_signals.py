@@ -46,7 +46,9 @@ _COUNTING_ACTS = {
     *(RoundAct.MISS_QUORUM, RoundAct.MISS_COUNT),
 }
 _STAGES_WITHOUT_RESULT = {NominationStage.IN_BLOC, NominationStage.IN_BALLOT, NominationStage.RETURNED}
-ACTS_READING_NOMINATIONS = frozenset({RoundAct.OPEN_BALLOT, RoundAct.CONFIRM_PAPER_COUNT, RoundAct.REPORT})
+ACTS_READING_NOMINATIONS = frozenset(
+    {RoundAct.OPEN_BALLOT, RoundAct.CONFIRM_PAPER_COUNT, RoundAct.REPORT, RoundAct.ADD_MINUTES}
+)
 """The acts for which `derive_signals` needs the round's nominations."""
 
 
@@ -74,10 +76,18 @@ def derive_signals(change: ListChange[BlocRound]) -> Iterator[Signals]:
                 list_acts_on_count(round_, round_.tally) if round_.tally else list_acts_on_failed_count(round_)
             )
         case RoundAct.REPORT:
-            if before.stage is RoundStage.TIED and round_.tally:  # the tied candidates have lost
-                yield Signals(list_acts_on_count(round_, round_.tally))
-            if change.nominations:
-                yield Signals(list_acts_on_report(round_, change.nominations))
+            yield from _derive_signals_of_report(before, round_, change.nominations)
+        case RoundAct.ADD_MINUTES:
+            yield Signals(_list_acts_on_added_minutes(round_, change.nominations), reaches_ended_cases=True)
+
+
+def _derive_signals_of_report(
+    before: BlocRound, round_: BlocRound, nominations: Sequence[Nomination]
+) -> Iterator[Signals]:
+    if before.stage is RoundStage.TIED and round_.tally:  # the tied candidates have lost
+        yield Signals(list_acts_on_count(round_, round_.tally))
+    if nominations:
+        yield Signals(list_acts_on_report(round_, nominations))
 
 
 def _derive_signals_of_corrected_scores(before: BlocRound, round_: BlocRound) -> Iterator[Signals]:
@@ -246,6 +256,15 @@ def list_acts_on_report(round_: BlocRound, nominations: Sequence[Nomination]) ->
         else:  # nobody put it on a slate in time
             reason = ROUND_CLOSED_WITHOUT_IT
             yield case.id, _build_not_endorsed_act(round_, reason, Outcome.NOT_ACCLAIMED)
+
+
+def _list_acts_on_added_minutes(round_: BlocRound, nominations: Sequence[Nomination]) -> Iterator[AddressedAct]:
+    """Yield the minutes that each reported nomination lacks."""
+    act = _build_nomination_act(round_, NominationAct.RECEIVE_MINUTES)
+    for case in nominations:
+        missing_minutes = tuple(paper for paper in round_.minutes if paper not in case.dossier)
+        if missing_minutes and case.received_at and is_allowed_at(act.act, case.stage):
+            yield case.id, replace(act, attachments=missing_minutes)
 
 
 def _build_report_act(round_: BlocRound) -> ListAct:

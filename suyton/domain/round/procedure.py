@@ -50,6 +50,7 @@ class RoundAct(StrEnum):
     REFUSE_PAPER_COUNT = "refuse_paper_count"
     CHANGE_MEMBERS = "change_members"
     TAKE_BACK = "take_back_round_act"
+    ADD_MINUTES = "add_minutes"
 
 
 _LEADERS = (Role.BLOC_LEADER, Role.BLOC_DEPUTY)
@@ -171,6 +172,10 @@ PROCEDURE: Procedure[RoundAct, RoundStage] = Procedure(
         define_transition(
             Act.REPORT, at={Stage.ADOPTED, Stage.TIED}, to=Stage.REPORTED, by=_LEADERS,
             tag="bloc:round:reported_without_ballot", needs_reason=True, departure=SKIP,
+        ),
+        define_transition(
+            Act.ADD_MINUTES, at={Stage.REPORTED}, by=_LEADERS,
+            tag="bloc:minutes:added", departure=USUAL,
         ),
         define_transition(
             Act.ENTER_PAPER_COUNT, at=_BEFORE_VOTE, by=_COUNTERS,

@@ -250,6 +250,9 @@ class BlocRound:
             scores=tuple(replace(unit_score, ended_on=endings.get(unit_score.unit_id)) for unit_score in self.scores),
         )
 
+    def with_minutes(self, *minutes: DocumentReference) -> "BlocRound":
+        return replace(self, minutes=tuple(dict.fromkeys((*self.minutes, *minutes))))
+
     def build_ballot_record(self, tally: Tally, counted_at: datetime) -> CountedBallot:
         """Build the record of the current ballot. The deputy chairs if the leader's unit has ended."""
         if not self.second:

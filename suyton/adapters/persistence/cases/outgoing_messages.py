@@ -38,12 +38,13 @@ def store_messages_of_nomination(session: Session, before: Nomination | None, st
 def store_messages_of_round(session: Session, before: BlocRound | None, step: Step[BlocRound]) -> None:
     """Store the messages that a round's act sends to its nominations. Call it after the round's row is written.
 
-    Raise Unsettled if a ballot would open while a nomination still has a pending message from the round, since that
-    nomination would be left off the ballot.
+    Raise Unsettled if a ballot would open, or minutes be added, while a nomination still has a pending message from
+    the round, since that nomination would be left out.
     """
     act = ROUNDS.get_act_of_tag(step.entry.tag)
     round_ = step.state
-    if act in {RoundAct.OPEN_BALLOT, RoundAct.CONFIRM_PAPER_COUNT} and list_awaited_receivers(session, round_.chain):
+    reads_stages = act in {RoundAct.OPEN_BALLOT, RoundAct.CONFIRM_PAPER_COUNT, RoundAct.ADD_MINUTES}
+    if reads_stages and list_awaited_receivers(session, round_.chain):
         raise Unsettled()
 
     query = select(NominationRow.state).filter_by(round_id=round_.id).order_by(NominationRow.id)

@@ -13,6 +13,7 @@ from suyton.domain.round.requests.changes_and_undo import TakeBackRoundAct as Ta
 from suyton.domain.round.requests.cross_checks import AssignChecks as AssignChecks
 from suyton.domain.round.requests.cross_checks import DisputeCheck as DisputeCheck
 from suyton.domain.round.requests.cross_checks import suggest_cross_checkers as suggest_cross_checkers
+from suyton.domain.round.requests.main_steps import AddMinutes as AddMinutes
 from suyton.domain.round.requests.main_steps import Adoption as Adoption
 from suyton.domain.round.requests.main_steps import AdoptScores as AdoptScores
 from suyton.domain.round.requests.main_steps import CrossCheckScore as CrossCheckScore
@@ -50,6 +51,7 @@ REQUESTS: tuple[type[OnRound], ...] = (
     ConfirmPaperCount,
     RefusePaperCount,
     ReportRound,
+    AddMinutes,
     ChangeMembers,
     TakeBackRoundAct,
 )
