@@ -27,7 +27,7 @@ function step(by) {
 }
 
 function tickAll() {
-  const ofForm = [...document.querySelectorAll("form:is(.attendance, #enter_paper_count) .roll-call input:not([data-former]), input[data-declared]")];
+  const ofForm = [...document.querySelectorAll("form:is(.attendance, #enter_paper_count) .roll-call input:not([data-not-expected]), input[data-declared]")];
   const boxes = ofForm.length ? ofForm : rows().map(tickOf).filter((box) => box && !box.disabled);
   const on = boxes.some((box) => !box.checked);
   for (const box of boxes) if (box.checked !== on) box.click();

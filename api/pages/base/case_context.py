@@ -26,6 +26,7 @@ from suyton.domain.task import Task
 from suyton.domain.waits.recorded_tasks import DEADLINE_MISSED_TAG, build_task_chain, get_case_chain
 from suyton.services.nominee_move_warnings import MoveWarnings
 from suyton.services.papers.dependencies import Reader
+from suyton.services.queries.act_warnings import ActWarnings
 from suyton.services.queries.case_summaries import load_case_summaries, load_summaries_for_today
 from suyton.services.queries.council_voters import with_current_seats
 from suyton.services.queries.possible_steps import CallerSteps, RequestClass
@@ -44,6 +45,13 @@ class CaseContext(RequestContext):
     @property
     def move_warnings(self) -> MoveWarnings:
         return MoveWarnings(self.container.database, self.container.wording, self.language, self.actor, self.now)
+
+    @property
+    def act_warnings(self) -> ActWarnings:
+        container = self.container
+        return ActWarnings(
+            container.paper_sources, container.wording, self.language, container.database, self.actor, self.now
+        )
 
     @property
     def queries_as_of_day(self) -> CaseQueries:

@@ -1,12 +1,12 @@
 """What a bloc's leader sees before opening a ballot."""
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 
 from api.pages.base.context import PageContext
 from api.pages.rounds.ballots import assess_vote_secrecy
 from api.pages.rounds.user_permissions import find_case_rulebook, list_allowed_round_acts
-from suyton.domain.ballot.ballot import Ballot, BallotPaperSection, Candidate, Tally
+from suyton.domain.ballot.ballot import Ballot, BallotPaperSection, Tally
 from suyton.domain.ballot.ballot import split_paper_by_award as paper_parts
 from suyton.domain.ballot.published_count import Revealing
 from suyton.domain.nomination.state import Nomination
@@ -28,8 +28,8 @@ class BallotPreview:
     """Units that have no officer to cast their vote."""
     tie_rule_lines: tuple[ExplanationLine, ...]
     """How a tie for the last place is resolved, for each award that can have one."""
-    groups_with_equal_scores: tuple[Sequence[Candidate], ...]
-    """The groups of candidates whose scores would not settle such a tie."""
+    equal_score_warnings: tuple[str, ...]
+    """What follows for each group of candidates whose scores would not settle such a tie."""
 
     @property
     def max_winners(self) -> int:
@@ -68,18 +68,24 @@ def build_ballot_preview(
 
     sections = paper_parts(ballot.slate, ballot.rules)
     contested_sections = [section for section in sections if section.is_contested]
-    tied_groups = []
-    for section in contested_sections:
-        if section.rule.tie is TieRule.RANKING:
-            tied_groups += list_candidates_tied_by_score(round_, section.competitors)
-
     return BallotPreview(
         ballot=ballot,
         empty_tally=empty_tally,
         unstaffed_unit_names=unstaffed_names,
         tie_rule_lines=tuple(explain_vote_rules(section.rule)[-1] for section in contested_sections),
-        groups_with_equal_scores=tuple(tied_groups),
+        equal_score_warnings=tuple(_describe_equal_scores(ctx, round_, contested_sections)),
     )
+
+
+def _describe_equal_scores(
+    ctx: PageContext, round_: BlocRound, sections: Iterable[BallotPaperSection]
+) -> Iterator[str]:
+    for section in sections:
+        if section.rule.tie is TieRule.RANKING:
+            key = "page.tie.level_before_second_ballot" if section.rule.second_ballots else "page.tie.level_before"
+            for candidates in list_candidates_tied_by_score(round_, section.competitors):
+                names = "; ".join(candidate.unit_name for candidate in candidates)
+                yield ctx.say(key, award=section.award_id, names=names)
 
 
 def build_secrecy_warning(

@@ -17,6 +17,7 @@ from suyton.domain.nomination.outcomes.codes import Outcome
 from suyton.domain.nomination.procedure import NominationAct, NominationStage, list_audit_tags
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.record.record import Answer, Finding
+from suyton.domain.round.result_explanations import list_candidate_results
 from suyton.domain.round.state import BlocRound
 from suyton.domain.rules.award_rules import Station
 from suyton.domain.sitting.agenda_items import find_item_vote
@@ -169,6 +170,8 @@ def map_vote_results(
     station = voting_body.body if isinstance(voting_body, Sitting) else Station.BLOC
     ballot_ids_by_nomination_id = map_ballot_ids(voting_body)
     recusal_counts_by_nomination_id = {candidate.nomination_id: candidate.recused for candidate in tally.lines}
+    explained_results = list_candidate_results(voting_body) if isinstance(voting_body, BlocRound) else ()
+    results_by_nomination_id = {explained.tally_line.nomination_id: explained.result for explained in explained_results}
 
     def build_result(candidate: LineMinutes) -> VoteResult:
         ballot_id = ballot_ids_by_nomination_id[candidate.nomination_id]
@@ -178,7 +181,7 @@ def map_vote_results(
         return VoteResult(
             body=station,
             chain=voting_body.chain,
-            result=candidate.result,
+            result=results_by_nomination_id.get(candidate.nomination_id, candidate.result),
             base_voter_count=candidate.of,
             yes=candidate.yes,
             no=candidate.no,

@@ -62,7 +62,7 @@ def list_round_ties(round_: BlocRound, rulebook: Rulebook | None) -> list[TieSet
     settled_ties: list[TieSettledByScores] = []
     for tally in tallies:
         settled_ties.extend(list_ties_settled_by_scores(tally, award_rules))
-    return settled_ties
+    return list(dict.fromkeys(settled_ties))  # a second ballot may end in the same tie
 
 
 def record_ballot_tally(round_: BlocRound, tally: Tally, act: Act) -> Step[BlocRound]:

@@ -34,8 +34,8 @@ TOLD = {
         "5. Thành viên có mặt: 03/05",
         "Bích Ngọ, dự thay Hoàng Giáng Hương theo văn bản số 12/GUQ, ngày 20 tháng 12 năm 2023.",
         "Khách mời (không bỏ phiếu): Diễm Kiều, Phó Chánh Văn phòng.",
-        "Đài Phát thanh và Truyền hình: để lại phiên họp sau, lúc 14 giờ 30 phút, ngày 27 tháng 12 năm 2023; "
-        "lý do: Chờ kết luận kiểm tra.",
+        "Đài Phát thanh và Truyền hình: để lại phiên họp sau "
+        "(ghi nhận lúc 14 giờ 30 phút, ngày 27 tháng 12 năm 2023); lý do: Chờ kết luận kiểm tra.",
         "được xin ý kiến bằng văn bản: 01; đã trả lời: 01",
         "4. Thành phần: Hội đồng thành lập theo Quyết định số 15/QĐ-UBND",
         "Vũ Đức Thắng: đồng ý với Sở Văn hóa, Thể thao và Du lịch; bà Nguyễn Thị Phượng Huyền",

@@ -135,3 +135,14 @@ async def test_undoing_the_pass_takes_back_the_confirmations(appraiser):
     page = await open_page(appraiser.client, "/many", {"act": "take_back", "nomination_id": case.id})
     await appraiser.submit(page.form("take_back").untouched | {"reason": "Chọn nhầm"})
     assert appraiser.list_confirmed(case) == []
+
+
+async def test_the_recent_acts_list_a_pass_without_the_facts_that_it_confirmed(appraiser):
+    case = await appraiser.receive("Hà Văn Gần")
+    await appraiser.submit((await appraiser.open_form(case)).untouched | TICK)
+    assert appraiser.list_confirmed(case)
+
+    recent_acts = await (await sign_in_client(appraiser.client, "so-noi-vu")).read("/recent-acts")
+    chains = [act["line"]["entry"]["chain"] for act in recent_acts]
+    assert case.chain in chains
+    assert f"subject:{case.subject_id}" not in chains

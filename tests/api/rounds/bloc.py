@@ -38,9 +38,9 @@ class Bloc:
         self.path = path
 
     @classmethod
-    async def open_round(cls, province, days=1):
+    async def open_round(cls, province, days=1, year=None):
         """Name the bloc's leaders, and open a round whose scores are due in ``days``."""
-        year = get_this_year()
+        year = year or get_this_year()
         await province.office.post_act_ok(f"/blocs/{BLOC}/years/{year}/leaders", LEADERS)
         opening = {"bloc_id": BLOC, "year": year, "scores_due_at": format_days_ahead(days)}
         return cls(province, "/rounds/" + await (await province.sign_in(LEADER)).open_case("/rounds", opening))

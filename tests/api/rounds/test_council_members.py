@@ -4,6 +4,7 @@ Each test runs its own service with Temporal and no cases; ``office`` is the sta
 `MEMBERS`, of whom the first is its `CHAIR`.
 """
 
+import re
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 
@@ -292,3 +293,34 @@ async def test_a_stand_in_that_was_logged_only_by_name_has_no_seat_at_another_si
     assert (await (await council.province.sign_in(OUTSIDER)).get(sitting)).is_success
     await council.appoint(OUTSIDER)
     assert await council.list_seats(other) == [*MEMBERS, OUTSIDER]
+
+
+async def test_ticking_everybody_ticks_the_stand_in_and_not_the_member(council):
+    sitting = await council.convene(await council.nominate("so-tu-phap"), meets_at=format_days_ahead(0.001))
+    await council.record_stand_in(sitting, LEAVER, OUTSIDER)
+    await open_as(council.province.client, SECRETARY, sitting)
+    for path in (sitting, f"{sitting}/paper-count"):
+        html = (await council.province.client.get(path)).text
+        assert re.findall(r'name="present"\s+value="([^"]+)"[^>]*data-not-expected', html) == [LEAVER], path
+
+
+async def test_a_represented_member_who_sends_an_opinion_is_told_who_votes_instead(council):
+    sitting = await council.convene(await council.nominate("so-tu-phap"))
+    await council.record_stand_in(sitting, LEAVER, OUTSIDER)
+    await council.open_vote(sitting, [*STAYING, OUTSIDER])
+    member = await council.province.sign_in(LEAVER)
+    refusal = (await member.post_act(f"{sitting}/opinions", {"choices": {}, "rest": "yes"})).json()
+    assert refusal["code"] == "not_absent"
+    assert get_name(council, OUTSIDER) in refusal["detail"]
+
+
+async def test_an_item_that_is_withdrawn_during_the_vote_is_not_counted_in_the_headings(council):
+    ids = await council.nominate("so-tu-phap", "so-y-te")
+    sitting = await council.convene(ids)
+    await council.open_vote(sitting, MEMBERS)
+    unit = await council.province.sign_in("so-y-te")
+    await unit.post_act_ok(f"/nominations/{ids[1]}/withdrawal", {"reason": "Xin rút"})
+    ballot = f"/ballots/{(await council.office.read(sitting))['ballot_id']}"
+    for path in (sitting, f"{sitting}/wall", ballot):
+        page = await open_as(council.province.client, SECRETARY, path)
+        assert "Bỏ phiếu cho 1 đề nghị" in page.words, path  # "Ballot on 1 nomination"

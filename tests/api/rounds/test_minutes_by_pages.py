@@ -39,18 +39,18 @@ def type_row(bloc, unit_id, yes, award_id=MERIT):
 async def enter_minutes(bloc, typed, scan=SCAN):
     """Follow the leader's link from the round's page, and send its form."""
     client = bloc.province.client
-    (url,) = {link for link in (await open_as(client, LEADER, bloc.path)).links if "/paper-count" in link}
+    url = next(link for link in (await open_as(client, LEADER, bloc.path)).links if "/paper-count" in link)
     form = (await open_page(client, url)).form("enter_paper_count")
     head = {"held_at": f"{datetime.now(HANOI):%Y-%m-%dT%H:%M}", "ballot_papers": "3", "not_voted_on": []}
     answer = await submit_form(client, form, head | typed, scan)
     assert answer.status_code == 303, read_page(answer.text).words
 
 
-async def confirm_minutes(bloc):
+async def confirm_minutes(bloc, stage="counted"):
     """Confirm as the standing body, and return the words that it saw beforehand."""
     page = await open_as(bloc.province.client, STANDING_BODY, f"{bloc.path}/paper-count")
     assert (await submit_form(bloc.province.client, page.form("confirm_paper_count"), {})).status_code == 303
-    await wait_until(bloc.read, lambda round_: round_["stage"] == "counted")
+    await wait_until(bloc.read, lambda round_: round_["stage"] == stage)
     return page.words
 
 
@@ -154,7 +154,9 @@ async def test_swapped_rows_are_corrected_after_the_report(bloc, own_province):
     assert (
         "kết quả của hồ sơ không đổi" in (await open_page(own_province.client, f"{winner}/history")).words
     )  # "stands"
-    assert "không còn giá trị" in (await open_page(own_province.client, bloc.path)).words  # "no longer applies"
+    words = (await open_page(own_province.client, bloc.path)).words
+    assert "không còn giá trị" not in words  # "no longer applies"
+    assert words.count("người nhập:") == words.count("thay cho kết quả nhập sai") == 1  # "entered by", "replaces"
     assert "paper_count_replaced" in await list_notice_codes(await own_province.sign_in(UNIT), bloc.path)
 
 
@@ -208,3 +210,53 @@ async def test_a_count_that_omits_a_waiting_case_lists_its_id(bloc):
     refusal = await bloc.post_act_ok("paper-counts", entry, status=422)
     assert refusal["code"] == "votes_missing"
     assert refusal["lists"] == {"missing": [refusal["facts"]["missing"]], "nomination_ids": [get_id(omitted)]}
+
+
+async def hold_second_ballot_for_flag(bloc, leaders_votes, units_votes):
+    """Let two units with equal scores tie for the flag and be voted on again. Return the path of `UNIT`'s case."""
+    await bloc.adopt({UNIT: SCORES[LEADER]}, reason="Cộng sai")
+    await bloc.propose(LEADER, FLAG)
+    case = await bloc.propose(UNIT, FLAG)
+    await enter_minutes(bloc, type_row(bloc, LEADER, 3, FLAG) | type_row(bloc, UNIT, 3, FLAG))
+    await confirm_minutes(bloc, stage="tied")
+    await enter_minutes(bloc, type_row(bloc, LEADER, leaders_votes, FLAG) | type_row(bloc, UNIT, units_votes, FLAG))
+    await confirm_minutes(bloc)
+    await wait_for_stage(bloc, case, "not_acclaimed")
+    return case
+
+
+async def test_a_second_ballot_that_ties_again_is_explained_as_a_tie(bloc, own_province):
+    await hold_second_ballot_for_flag(bloc, leaders_votes=2, units_votes=2)
+    words = (await open_page(own_province.client, bloc.path)).words
+    assert "ít phiếu hơn" not in words  # "fewer votes"
+    assert "Bỏ phiếu lại vẫn có số phiếu bằng nhau" in words  # "tied again in the second ballot"
+
+
+async def test_the_minutes_note_a_repeated_tie_once(bloc, own_province):
+    await hold_second_ballot_for_flag(bloc, leaders_votes=2, units_votes=2)
+    minutes = " ".join((await own_province.read_paper(bloc.path, "bloc_minutes", "papers")).split())
+    assert minutes.count("Khi đó điểm cũng bằng nhau") == 1  # "The scores were equal too"
+
+
+async def test_the_loser_of_a_second_ballot_has_lost_a_tie_on_every_page(bloc, own_province):
+    loser = await hold_second_ballot_for_flag(bloc, leaders_votes=3, units_votes=2)
+    assert "ít phiếu hơn" in (await open_page(own_province.client, bloc.path)).words  # "fewer votes"
+    for path in (f"{bloc.path}/ballots", loser, f"{loser}/votes"):
+        words = (await open_page(own_province.client, path)).words
+        assert "Vượt số lượng" not in words, path  # "Over the quota"
+        assert "Số phiếu bằng nhau, không được chọn" in words, path  # "Tied, and not chosen"
+    assert "số phiếu của lần bỏ phiếu lại" in words  # "the votes of the second ballot"
+
+
+async def test_wrong_sums_are_refused_with_the_award_and_every_wrong_row(bloc, own_province):
+    client = own_province.client
+    await bloc.propose(LEADER, FLAG)
+    wrong_cases = [await bloc.propose(unit_id, MERIT) for unit_id in (UNIT, LEADER)]
+    form = (await open_as(client, LEADER, f"{bloc.path}/paper-count")).form("enter_paper_count")
+    typed = {"held_at": f"{datetime.now(HANOI):%Y-%m-%dT%H:%M}", "ballot_papers": "3", "not_voted_on": []}
+    typed |= type_row(bloc, LEADER, 3, FLAG) | {f"yes:{get_id(case)}": "1" for case in wrong_cases}
+
+    words = read_page((await submit_form(client, form, typed, SCAN)).text).words
+    first_name, other_name = [(await bloc.office.read(case))["unit_name"] for case in wrong_cases]
+    assert f"Số phiếu của {first_name} (Bằng khen" in words  # "The votes on … (certificate of merit"
+    assert f"cũng không khớp: {other_name}" in words  # "do not match either"

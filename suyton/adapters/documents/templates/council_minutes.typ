@@ -74,7 +74,7 @@
     item.name
       + ": "
       + way-words.at(item.way, default: item.way)
-      + if not item.is_typed_afterwards { ", lúc " + item.at }
+      + if not item.is_typed_afterwards { " (ghi nhận lúc " + item.at + ")" }
       + "; lý do: "
       + item.reason
   )))
