@@ -22,7 +22,7 @@ RESENT_SHARE = 0.12
 SIGNALLING_MOVES = {
     "nomination.withdraw",
     "nomination.open_hold",
-    *(f"round.{act}" for act in ("open_ballot", "break_tie", "report_round", "confirm_paper_count")),
+    *(f"round.{act}" for act in ("open_ballot", "break_tie", "report_round", "confirm_paper_count", "add_minutes")),
     *(f"sitting.{act}" for act in ("convene", "add_items", "set_aside_item", "postpone", "cancel", "break_tie")),
     *(f"decision.{act}" for act in ("draft", "strike_recipient", "send_back", "take_back_draft", "issue")),
     *(f"decision.{act}" for act in ("return_draft", "issue_on_paper", "correct_entry", "annul_entry")),

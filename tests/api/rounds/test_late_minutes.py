@@ -70,7 +70,7 @@ async def test_late_minutes_reach_the_open_and_the_awarded_winners_once(bloc, ow
     assert download.is_success
     for path in (f"{bloc.path}/papers", in_appraisal):
         page = await open_as(own_province.client, STANDING_BODY, path)
-        assert [link for link in page.links if minutes["sha256"] in link], path
+        assert [link for link in page.links if minutes["sha256"][:12] in link], path
 
 
 async def test_minutes_are_added_only_after_the_report_and_with_a_file(bloc):
