@@ -17,6 +17,7 @@ from tests.api.callers import API, MERIT, sign_in_client
 from tests.demo.api_route import run_from_root
 from tests.pages.signing_in import sign_in
 from tests.support.documented import ROOT, read_code_blocks
+from tests.support.not_run import needs_curl
 from tests.support.waiting import PATIENCE_SECONDS, wait_until
 
 pytestmark = [pytest.mark.slow, pytest.mark.longest, pytest.mark.timeout(300)]
@@ -107,9 +108,14 @@ async def test_an_act_goes_from_the_api_through_temporal_to_the_worker(http):
     assert answer.json().get("stage") == "in_appraisal", answer.text
 
 
+@needs_curl
 @pytest.mark.exhaustive
-async def test_the_processes_take_a_nomination_to_its_signed_decision(api):
-    assert "is issued" in await run_from_root(sys.executable, "docs/whole_route.py", api.url)
+async def test_the_example_takes_the_whole_route_after_the_readmes_lines_have_sent_the_same_report(api):
+    lines = read_code_blocks("README.md", "A first API call")["sh"].replace("http://127.0.0.1:8080", api.url)
+    await run_from_root("sh", "-ec", lines)
+    output = await run_from_root(sys.executable, "docs/whole_route.py", api.url)
+    assert "Warning" in output
+    assert "is issued" in output
 
 
 async def test_the_api_says_that_it_is_for_development(api):
