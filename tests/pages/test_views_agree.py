@@ -13,7 +13,6 @@ from sqlalchemy import update
 from suyton.adapters.persistence.queries.nomination_filters import NominationFilter
 from suyton.adapters.persistence.tables.cases import DecisionRow
 from suyton.domain.decision.drafting import build_change_recipients
-from suyton.domain.decision.grant_references import sync_change_with_grant
 from suyton.domain.decision.state import CorrectedDetails, DecisionKind
 from suyton.domain.errors import NameUnchanged
 from suyton.domain.units.organisation import UnitEnding
@@ -84,6 +83,6 @@ def test_a_correction_that_another_has_made_meanwhile_is_not_signed(registrar):
     queries = registrar.database.case_queries
     again = registrar.draft_correction("d-9", "d-0", (queries.get_nomination(AWARDED),))
     registrar.number_and_issue(queries.get_decision("d-8"))
-    current = sync_change_with_grant(again, queries.get_decision("d-0"), queries.list_decision_changes("d-0"))
+    current = queries.sync_change_with_grant(again, queries.get_decision("d-0"))
     with pytest.raises(NameUnchanged):
         registrar.sign_decision(current)

@@ -5,7 +5,7 @@ step towards it. It forbids a repeated award, a second prize, an excess over a b
 for a unit that does not lead its bloc. Any other condition that is no longer met is the signer's to judge.
 """
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import date, datetime
 
@@ -26,7 +26,7 @@ from suyton.domain.award_check.warnings import (
     list_related_awards,
     list_similar_deeds,
 )
-from suyton.domain.decision.state import Recipient
+from suyton.domain.decision.issuing.same_day_prizes import SameDayPrizes
 from suyton.domain.movement.name_evasion_checks import check_movement_not_escaped
 from suyton.domain.movement.state import Movement
 from suyton.domain.nomination import appraisal
@@ -46,43 +46,6 @@ from suyton.domain.working_days import to_local_date
 
 
 @dataclass(frozen=True)
-class SameDayPrizes:
-    """The total, highest and own prize among a nominee's titles for one year that are granted on the same day."""
-
-    paid_vnd: int = 0
-    highest_vnd: int = 0
-    own_vnd: int = 0
-    own_full_vnd: int = 0
-    """This title's prize before any deduction."""
-
-    @classmethod
-    def add_up(cls, own_title: Recipient, other_titles: Iterable[Recipient]) -> "SameDayPrizes":
-        titles = (own_title, *other_titles)
-        full_prizes_vnd = [title.prize_vnd + title.paid_before_vnd for title in titles]
-        return cls(
-            paid_vnd=sum(title.prize_vnd for title in titles),
-            highest_vnd=max(full_prizes_vnd),
-            own_vnd=own_title.prize_vnd,
-            own_full_vnd=full_prizes_vnd[0],
-        )
-
-    @property
-    def deduction_vnd(self) -> int:
-        """Return the amount to deduct from this title's prize, so that all titles together pay the highest prize."""
-        excess_vnd = self.paid_vnd - self.own_vnd + self.own_full_vnd - self.highest_vnd
-        return min(max(excess_vnd, 0), self.own_full_vnd)
-
-    @property
-    def is_overpaid(self) -> bool:
-        return self.own_vnd > 0 and self.paid_vnd > self.highest_vnd
-
-    @property
-    def is_underpaid(self) -> bool:
-        """Return whether more was deducted from this title's prize than the others pay."""
-        return self.paid_vnd < self.own_full_vnd
-
-
-@dataclass(frozen=True)
 class FinalEvidence:
     """The current facts about a case's nominee, from all of their linked records."""
 
@@ -90,7 +53,7 @@ class FinalEvidence:
     competing_repeats: tuple[Repeat, ...] = ()
     """Their other cases that have reserved the same achievement, year or once-only award, or share the decision."""
     allowance_uses: Sequence[AllowanceUse] = ()
-    prizes: SameDayPrizes = SameDayPrizes()
+    prizes: SameDayPrizes = field(default=SameDayPrizes())
     movements: Sequence[Movement] = ()
     """The movements of its province. They may be left out unless the case is for a movement."""
     leads_bloc: bool | None = None

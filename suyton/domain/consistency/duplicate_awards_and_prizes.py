@@ -6,12 +6,12 @@ from collections.abc import Hashable, Iterable, Iterator, Mapping
 from datetime import datetime
 
 from suyton.domain.audit import UNMET_CONDITIONS_FACT, Entry
-from suyton.domain.award_check.check import AwardCheck, SameDayPrizes
+from suyton.domain.award_check.check import AwardCheck
 from suyton.domain.award_check.duplicate_awards import Progress, Repeat, Repeated
 from suyton.domain.award_check.namesakes import list_namesake_repeats
 from suyton.domain.award_check.warnings import list_holds_and_measures
 from suyton.domain.consistency import repair_instructions
-from suyton.domain.decision.state import Decision, Recipient
+from suyton.domain.decision.issuing.same_day_prizes import SameDayPrizes, TitlePrize
 from suyton.domain.invariants import Invariant, Violation
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.record.linked_records import SubjectFile
@@ -82,26 +82,27 @@ def build_renaming_without_warning_violation(case: Nomination) -> Violation:
 
 
 def verify_only_highest_prize_paid(
-    title_decisions: Iterable[Decision], person_years_by_nomination_id: Mapping[str, Hashable]
+    titles: Iterable[TitlePrize], person_years_by_nomination_id: Mapping[str, Hashable]
 ) -> Iterator[Violation]:
     """Check that a person gets only the highest prize among their titles of one day for the same award year.
 
-    The decisions must be those of that day, oldest first.
+    The titles must be those of that day, oldest first.
     """
-    titles_by_person_year: defaultdict[Hashable, list[Recipient]] = defaultdict(list)
-    for decision in title_decisions:
-        for recipient in decision.current_recipients:
-            earlier_titles = titles_by_person_year[
-                person_years_by_nomination_id.get(recipient.nomination_id, recipient.nomination_id)
-            ]
-            prizes = SameDayPrizes.add_up(recipient, earlier_titles)
-            earlier_titles.append(recipient)
-            if prizes.is_overpaid:
-                detail = (
-                    f"the titles of that day pay the nominee of {recipient.nomination_id} {prizes.paid_vnd}, "
-                    f"but only the highest prize of {prizes.highest_vnd} is due"
-                )
-                yield Violation(Invariant.MONEY_FOLLOWS_DATE, decision.chain, detail, repair_instructions.REVIEW)
+    titles_by_person_year: defaultdict[Hashable, list[TitlePrize]] = defaultdict(list)
+    for title in titles:
+        if title.cancellation:
+            continue
+        case_id = title.recipient.nomination_id
+        earlier_titles = titles_by_person_year[person_years_by_nomination_id.get(case_id, case_id)]
+        prizes = SameDayPrizes.add_up(title.recipient, earlier_titles)
+        earlier_titles.append(title)
+        if prizes.is_overpaid:
+            detail = (
+                f"the titles of that day pay the nominee of {case_id} {prizes.paid_vnd}, "
+                f"but only the highest prize of {prizes.highest_vnd} is due"
+            )
+            chain = f"decision:{title.grant_id}"
+            yield Violation(Invariant.MONEY_FOLLOWS_DATE, chain, detail, repair_instructions.REVIEW)
 
 
 def verify_linked_records_agree(subject_file: SubjectFile) -> Iterator[Violation]:

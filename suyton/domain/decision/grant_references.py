@@ -5,7 +5,7 @@ that no longer agrees with the grant is not signed, numbered or issued.
 """
 
 import re
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime
 
@@ -13,6 +13,7 @@ from suyton.domain import errors
 from suyton.domain.decision.corrections import apply_corrected_details, apply_later_decisions
 from suyton.domain.decision.issuing.paper import get_decision_date
 from suyton.domain.decision.issuing.prizes import with_calculated_prizes, with_recipients
+from suyton.domain.decision.issuing.same_day_prizes import SameDayPrizes, TitlePrize
 from suyton.domain.decision.namesakes import with_namesake_positions
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.state import NO_CORRECTIONS, Decision, DecisionKind, Recipient
@@ -22,6 +23,9 @@ from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.working_days import HANOI, format_official_date, to_local_date
 
 _DAY_IN_WORDS = r" ngày \d+ tháng \d+ năm \d+"
+
+OtherTitles = Mapping[str, Sequence[TitlePrize]]
+"""By nomination of a grant: its nominee's other issued titles of that day and year."""
 
 
 def cite_current_grant_number_and_date(amendment: Decision, grant: Decision) -> Decision:
@@ -36,8 +40,10 @@ def cite_current_grant_number_and_date(amendment: Decision, grant: Decision) -> 
     return replace(amendment, title=title, refers_to_number=grant.number, refers_to_day=grant_date)
 
 
-def sync_change_with_grant(amendment: Decision, grant: Decision, amendments: Iterable[Decision]) -> Decision:
-    """Update a correction or cancellation with its grant's current names and prizes.
+def sync_change_with_grant(
+    amendment: Decision, grant: Decision, amendments: Iterable[Decision], other_titles: OtherTitles
+) -> Decision:
+    """Update a correction or cancellation with its grant's current names, and with the prizes to recover.
 
     The grant's other corrections and cancellations in ``amendments`` are applied first.
     """
@@ -50,6 +56,7 @@ def sync_change_with_grant(amendment: Decision, grant: Decision, amendments: Ite
         if awardee is None or recipient.struck:
             return recipient
 
+        prizes = SameDayPrizes.add_up(awardee, other_titles.get(awardee.nomination_id, ()))
         return replace(
             recipient,
             is_outsider=awardee.is_outsider,
@@ -64,7 +71,7 @@ def sync_change_with_grant(amendment: Decision, grant: Decision, amendments: Ite
             name_at_achievement=awardee.name_at_achievement,
             particulars=awardee.particulars,
             merit="" if recipient.corrected == NO_CORRECTIONS else awardee.merit,
-            prize_vnd=awardee.prize_vnd if amendment.kind is DecisionKind.CANCEL else 0,
+            prize_vnd=prizes.recovery_vnd if amendment.kind is DecisionKind.CANCEL else 0,
         )
 
     recipients = with_namesake_positions(
@@ -95,15 +102,20 @@ def _list_correction_numbers(amendments: Iterable[Decision], recipient: Recipien
     return tuple(numbers)
 
 
-def check_change_matches_grant(amendment: Decision, grant: Decision, amendments: Iterable[Decision]) -> None:
+def check_change_matches_grant(
+    amendment: Decision, grant: Decision, amendments: Iterable[Decision], other_titles: OtherTitles
+) -> None:
     """Raise GrantChanged if a correction or cancellation describes an outdated grant."""
-    synced_amendment = sync_change_with_grant(amendment, grant, amendments)
+    synced_amendment = sync_change_with_grant(amendment, grant, amendments, other_titles)
     if amendment.refers_to_day is None:  # older decisions store only the number
         is_current = amendment.refers_to_number == grant.number
     else:
         is_current = _extract_cited_grant_details(amendment) == _extract_cited_grant_details(synced_amendment)
-    if not is_current:
-        raise errors.GrantChanged(number=grant.number)
+    if is_current:
+        return
+    if amendment.total_vnd != synced_amendment.total_vnd:
+        raise errors.GrantChanged(number=grant.number, variant="recovery")
+    raise errors.GrantChanged(number=grant.number)
 
 
 def _extract_cited_grant_details(amendment: Decision) -> tuple[object, ...]:

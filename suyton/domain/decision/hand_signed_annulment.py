@@ -9,6 +9,7 @@ from dataclasses import replace
 from datetime import datetime
 
 from suyton.domain import errors
+from suyton.domain.decision.grant_references import OtherTitles
 from suyton.domain.decision.issuing.signing_capacity import with_signer
 from suyton.domain.decision.procedure import ENDED_EARLY_STAGES
 from suyton.domain.decision.state import AnnulledEntry, Decision, DecisionKind
@@ -80,3 +81,13 @@ def check_entry_annullable(
         has_recovered = recovery and (recovery.artefact_returned or recovery.money_returned_vnd)
         if has_recovered or nomination.open_complaint or nomination.destroyed_at:
             raise errors.NominationBuiltOnEntry(nomination=nomination.id)
+
+
+def check_no_recovery_counts_on_entry(issued_decision: Decision, other_titles: OtherTitles) -> None:
+    """Raise ChangedSinceEntry if another title of a recipient was cancelled since, for a sum that follows from this entry."""
+    if issued_decision.kind is DecisionKind.CORRECT:
+        return
+    for recipient in issued_decision.current_recipients:
+        for title in other_titles.get(recipient.nomination_id, ()):
+            if title.cancellation and title.cancellation.stage_since > issued_decision.stage_since:
+                raise errors.ChangedSinceEntry(title=title.cancellation.number, variant="recovery")

@@ -112,7 +112,7 @@ def test_a_second_correction_names_the_first_whose_words_it_quotes():
 
     grant = replace(ISSUED, recipients=(OF_TODAY,))
     first = replace(draft_correction("d-2", post="Dược sĩ"), stage=DecisionStage.ISSUED, number="26/QĐ-UBND")
-    second = sync_change_with_grant(draft_correction("d-3", workplace="Phòng Dân số"), grant, [first])
+    second = sync_change_with_grant(draft_correction("d-3", workplace="Phòng Dân số"), grant, [first], {})
 
     quoted_words = build_correction_fields(second.recipients[0])["name"]
     assert quoted_words == "Lê Thị Hạnh, Dược sĩ, Phòng Dược, Sở Y tế (đã được sửa đổi tại Quyết định số 26/QĐ-UBND)"
@@ -146,12 +146,12 @@ def test_a_corrected_post_keeps_the_commune():
 def test_a_correction_that_an_earlier_release_drafted_keeps_its_line_and_can_be_signed():
     grant = replace(ISSUED, recipients=(OF_TODAY,))
     recipient = replace(OF_TODAY, corrected=CorrectedDetails(workplace="Chi cục Dân số"))
-    draft = sync_change_with_grant(replace(CORRECT, recipients=(recipient,)), grant, [])
+    draft = sync_change_with_grant(replace(CORRECT, recipients=(recipient,)), grant, [], {})
     old_line = RecipientLine("Lê Thị Hạnh", "Chuyên viên, Chi cục Dân số")
     draft = replace(draft, recipients=(replace(draft.recipients[0], corrected_line=old_line),))
 
-    check_change_matches_grant(draft, grant, [])
-    assert sync_change_with_grant(draft, grant, []).recipients[0].corrected_line == old_line
+    check_change_matches_grant(draft, grant, [], {})
+    assert sync_change_with_grant(draft, grant, [], {}).recipients[0].corrected_line == old_line
 
 
 def test_the_people_of_a_commune_can_be_corrected_to_its_committee():

@@ -30,7 +30,7 @@ from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow,
 from suyton.adapters.persistence.tables.organisation import MovementRow
 from suyton.adapters.persistence.transactions import Queries
 from suyton.domain.audit import UNMET_CONDITIONS_FACT
-from suyton.domain.award_check.check import AwardCheck, FinalEvidence, SameDayPrizes, list_objections
+from suyton.domain.award_check.check import AwardCheck, FinalEvidence, list_objections
 from suyton.domain.award_check.duplicate_awards import (
     Progress,
     Repeat,
@@ -42,6 +42,7 @@ from suyton.domain.award_check.duplicate_awards import (
 from suyton.domain.award_check.namesakes import list_renaming_warnings
 from suyton.domain.award_check.warnings import SIMILAR_DEED
 from suyton.domain.consistency.nominations import find_decision_date
+from suyton.domain.decision.issuing.same_day_prizes import SameDayPrizes
 from suyton.domain.decision.procedure import SIGNED_STAGES, DecisionStage
 from suyton.domain.decision.state import Decision, DecisionKind
 from suyton.domain.errors import NotLeading

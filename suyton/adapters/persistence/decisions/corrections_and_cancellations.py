@@ -5,6 +5,7 @@ from collections.abc import Sequence
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
+from suyton.adapters.persistence.records.same_day_prizes import map_titles_beside
 from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow
 from suyton.domain.decision import grant_references
 from suyton.domain.decision.procedure import SIGNED_STAGES, STAGES_BEFORE_ISSUE, DecisionStage
@@ -22,11 +23,19 @@ def list_changes_to_grants(session: Session, *grant_ids: str) -> Sequence[Decisi
 def refresh_cited_grant_details(session: Session, change: Decision) -> Decision:
     """Return a correction or cancellation updated to cite its grant as it is now."""
     grant = session.scalar(select(DecisionRow.state).filter_by(id=change.refers_to))
-    return (
-        grant_references.sync_change_with_grant(change, grant, list_changes_to_grants(session, grant.id))
-        if grant
-        else change
-    )
+    if grant is None:
+        return change
+    all_grant_changes = list_changes_to_grants(session, grant.id)
+    return grant_references.sync_change_with_grant(change, grant, all_grant_changes, map_titles_beside(session, grant))
+
+
+def list_grants_sharing_prizes(session: Session, grant_id: str) -> list[str]:
+    """List the ids of this grant, and of those that give one of its recipients another title on the same day."""
+    grant_ids = {grant_id}
+    if grant := session.scalar(select(DecisionRow.state).filter_by(id=grant_id)):
+        for titles in map_titles_beside(session, grant).values():
+            grant_ids.update(title.grant_id for title in titles)
+    return sorted(grant_ids)
 
 
 def lock_unissued_grant_changes(session: Session, grant_id: str) -> Sequence[Decision]:
@@ -54,7 +63,9 @@ def is_change_obsolete(session: Session, change: Decision) -> bool:
     try:
         grant_references.check_awards_changeable(change, all_grant_changes, nominations)
         if grant is not None and change.stage in SIGNED_STAGES:
-            grant_references.check_change_matches_grant(change, grant, all_grant_changes)
+            grant_references.check_change_matches_grant(
+                change, grant, all_grant_changes, map_titles_beside(session, grant)
+            )
     except (AlreadyCancelled, DossierDestroyed, GrantChanged):
         return True
     return False
@@ -75,9 +86,10 @@ def check_correction_or_cancellation(session: Session, change: Decision, previou
     if not is_correction_or_cancellation or not (is_advancing or is_new_draft):
         return
 
-    # Locked first, so that two changes of one award, or a corrected entry, come one after another.
-    grant_query = select(DecisionRow.state).filter_by(id=change.refers_to)
-    grant = session.scalar(grant_query.with_for_update())
+    # Locked first, so that two changes of one award or prize, or a corrected entry, come one after another.
+    is_related = DecisionRow.id.in_(list_grants_sharing_prizes(session, change.refers_to))
+    grants = session.scalars(select(DecisionRow.state).where(is_related).order_by(DecisionRow.id).with_for_update())
+    grant = {grant.id: grant for grant in grants}.get(change.refers_to)
     is_recipient = NominationRow.id.in_([recipient.nomination_id for recipient in change.current_recipients])
     cases_query = select(NominationRow.state).where(is_recipient).order_by(NominationRow.id)
     nominations = session.scalars(cases_query.with_for_update(key_share=True)).all()
@@ -91,7 +103,7 @@ def check_correction_or_cancellation(session: Session, change: Decision, previou
     if grant is None or not is_advancing:
         return
     try:
-        grant_references.check_change_matches_grant(change, grant, all_grant_changes)
+        grant_references.check_change_matches_grant(change, grant, all_grant_changes, map_titles_beside(session, grant))
     except GrantChanged as error:
         if previous_stage is DecisionStage.IN_SIGNING:
             raise DocumentNotPrepared(title=change.title) from error

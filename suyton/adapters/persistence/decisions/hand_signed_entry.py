@@ -14,7 +14,7 @@ from suyton.adapters.persistence.decisions.corrections_and_cancellations import 
 from suyton.adapters.persistence.decisions.drafters import check_signer_is_not_drafter, find_drafter
 from suyton.adapters.persistence.decisions.lost_decision_numbers import is_number_taken
 from suyton.adapters.persistence.mapping import from_row, list_columns
-from suyton.adapters.persistence.records.same_day_prizes import map_prize_deductions
+from suyton.adapters.persistence.records.same_day_prizes import map_prize_deductions, map_titles_beside
 from suyton.adapters.persistence.tables.audit_log import EntryRow, match_chains_and_tags
 from suyton.adapters.persistence.tables.cases import (
     DecisionFileRow,
@@ -27,7 +27,7 @@ from suyton.adapters.persistence.transactions import Queries
 from suyton.domain.audit import DRAFTED_LATER_FACT, Entry
 from suyton.domain.award_check.duplicate_awards import Progress
 from suyton.domain.decision import hand_signed_dates, printed_drafts
-from suyton.domain.decision.hand_signed_annulment import check_entry_annullable
+from suyton.domain.decision.hand_signed_annulment import check_entry_annullable, check_no_recovery_counts_on_entry
 from suyton.domain.decision.hand_signed_dates import DraftHistory
 from suyton.domain.decision.issuing.paper import PaperStage, get_decision_date, map_files_by_stage
 from suyton.domain.decision.issuing.prizes import deduct_other_title_prizes
@@ -82,9 +82,11 @@ class PaperEntries(Queries):
 
 
 def _check_annullable(session: Session, issued_decision: Decision) -> None:
-    changes = list_changes_to_grants(session, issued_decision.refers_to or issued_decision.id)
+    grant = session.get_one(DecisionRow, issued_decision.refers_to or issued_decision.id).state
+    changes = list_changes_to_grants(session, grant.id)
     other_changes = (change for change in changes if change.id != issued_decision.id)
     check_entry_annullable(issued_decision, list_decision_nominations(session, issued_decision), other_changes)
+    check_no_recovery_counts_on_entry(issued_decision, map_titles_beside(session, grant))
 
 
 def check_paper_entry_step(session: Session, step: Step[Decision], before: Decision) -> Step[Decision]:

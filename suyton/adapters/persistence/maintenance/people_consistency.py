@@ -16,7 +16,7 @@ from suyton.adapters.persistence.mapping import bundle_columns
 from suyton.adapters.persistence.records.linked_record_loading import read_subject_files
 from suyton.adapters.persistence.records.namesakes import map_namesakes_of_new_names, read_cases_of_people
 from suyton.adapters.persistence.records.record_links import read_linked_records
-from suyton.adapters.persistence.records.same_day_prizes import list_titles_in_force, map_nominees
+from suyton.adapters.persistence.records.same_day_prizes import list_title_grants, map_nominees, read_title_prizes
 from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow
 from suyton.adapters.persistence.tables.records import SubjectRow
@@ -106,9 +106,9 @@ def find_renamings_without_warning(session: Session, cases: Iterable[Nomination]
 
 def find_prizes_paid_twice(session: Session, issued_decisions: Iterable[Decision]) -> Iterator[Violation]:
     for day in sorted({get_decision_date(decision) for decision in issued_decisions if decision.is_title}):
-        title_decisions = list_titles_in_force(session, day, DecisionRow.stage == DecisionStage.ISSUED)
+        title_decisions = list_title_grants(session, day, DecisionRow.stage == DecisionStage.ISSUED)
         yield from duplicate_awards_and_prizes.verify_only_highest_prize_paid(
-            title_decisions, map_nominees(session, title_decisions)
+            read_title_prizes(session, title_decisions), map_nominees(session, title_decisions)
         )
 
 

@@ -7,13 +7,11 @@ from datetime import date
 from sqlalchemy import ColumnElement, or_, select
 from sqlalchemy.orm import Session
 
-from suyton.adapters.persistence.decisions.corrections_and_cancellations import list_changes_to_grants
 from suyton.adapters.persistence.organisation.rulebooks import find_archived_rulebook
 from suyton.adapters.persistence.records.record_links import map_person_ids, split_for_queries
 from suyton.adapters.persistence.tables.cases import DecisionPrintRow, DecisionRow, NominationRow
-from suyton.domain.award_check.check import SameDayPrizes
-from suyton.domain.decision.corrections import apply_later_decisions
 from suyton.domain.decision.issuing.paper import get_decision_date
+from suyton.domain.decision.issuing.same_day_prizes import SameDayPrizes, TitlePrize, list_title_prizes
 from suyton.domain.decision.procedure import SIGNED_STAGES, DecisionStage
 from suyton.domain.decision.state import Decision, DecisionKind, Recipient
 from suyton.domain.rules.award_rules import AwardCategory
@@ -101,13 +99,20 @@ def _map_title_ids(session: Session, nomination_ids: Iterable[str]) -> dict[str,
     return award_ids_by_case_id
 
 
+def map_titles_beside(session: Session, grant: Decision) -> dict[str, list[TitlePrize]]:
+    """List, by nomination of an issued grant, its nominee's other issued titles of that day and year."""
+    if not grant.is_title:
+        return {}
+    return _map_other_titles(session, [grant], get_decision_date(grant), [DecisionStage.ISSUED])
+
+
 def _map_other_titles(
     session: Session, decisions: Collection[Decision], day: date, stages: Collection[DecisionStage]
-) -> dict[str, list[Recipient]]:
-    """List, by nomination, the other titles that its nominee gets on this day for the same year."""
+) -> dict[str, list[TitlePrize]]:
+    """List, by nomination, the other titles that its nominee gets on this day for the same year, cancelled ones too."""
     if not decisions:
         return {}
-    other_decisions = list_titles_in_force(
+    other_decisions = list_title_grants(
         session,
         day,
         DecisionRow.stage.in_(stages),
@@ -118,15 +123,15 @@ def _map_other_titles(
         return {}
 
     nominees_by_case_id = map_nominees(session, [*decisions, *other_decisions])
-    titles_by_nominee: defaultdict[tuple[str, int], list[Recipient]] = defaultdict(list)
-    for recipient in _iter_recipients(other_decisions):
-        titles_by_nominee[nominees_by_case_id[recipient.nomination_id]].append(recipient)
+    titles_by_nominee: defaultdict[tuple[str, int], list[TitlePrize]] = defaultdict(list)
+    for title in read_title_prizes(session, other_decisions):
+        titles_by_nominee[nominees_by_case_id[title.recipient.nomination_id]].append(title)
     case_ids = (recipient.nomination_id for recipient in _iter_recipients(decisions))
     return {case_id: titles_by_nominee[nominees_by_case_id[case_id]] for case_id in case_ids}
 
 
-def list_titles_in_force(session: Session, day: date, *conditions: ColumnElement[bool]) -> list[Decision]:
-    """List the matching decisions of a day that grant a title, oldest first, without their cancelled names."""
+def list_title_grants(session: Session, day: date, *conditions: ColumnElement[bool]) -> list[Decision]:
+    """List the matching decisions of a day that grant a title, oldest first."""
     query = select(DecisionRow.state).where(
         DecisionRow.kind == DecisionKind.GRANT,
         DecisionRow.stage_since >= start_of_day(day),
@@ -134,16 +139,14 @@ def list_titles_in_force(session: Session, day: date, *conditions: ColumnElement
         *conditions,
     )
     grants = session.scalars(query.order_by(DecisionRow.stage_since, DecisionRow.id))
-    title_decisions = [grant for grant in grants if grant.is_title and get_decision_date(grant) == day]
-    changes = (
-        list_changes_to_grants(session, *(title_decision.id for title_decision in title_decisions))
-        if title_decisions
-        else ()
-    )
-    return [
-        apply_later_decisions(title_decision, (change for change in changes if change.refers_to == title_decision.id))
-        for title_decision in title_decisions
-    ]
+    return [grant for grant in grants if grant.is_title and get_decision_date(grant) == day]
+
+
+def read_title_prizes(session: Session, grants: Collection[Decision]) -> Iterator[TitlePrize]:
+    query = select(DecisionRow.state).filter_by(kind=DecisionKind.CANCEL, stage=DecisionStage.ISSUED)
+    cancellations = session.scalars(query.where(DecisionRow.refers_to.in_([grant.id for grant in grants]))).all()
+    for grant in grants:
+        yield from list_title_prizes(grant, cancellations)
 
 
 def map_nominees(session: Session, decisions: Iterable[Decision]) -> dict[str, tuple[str, int]]:
