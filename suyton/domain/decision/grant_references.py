@@ -40,6 +40,17 @@ def cite_current_grant_number_and_date(amendment: Decision, grant: Decision) -> 
     return replace(amendment, title=title, refers_to_number=grant.number, refers_to_day=grant_date)
 
 
+def mark_partial_cancellation(amendment: Decision) -> Decision:
+    """Make the subject of a cancellation that leaves out some of its grant's names say “một phần” (in part)."""
+    title = amendment.title
+    if amendment.kind is not DecisionKind.CANCEL or "một phần" in title.lower():
+        return amendment
+    if title.startswith("Hủy bỏ ") and amendment.refers_to_number in title:
+        return replace(amendment, title=title.replace("Hủy bỏ", "Hủy bỏ một phần", 1))
+    # In “Hủy bỏ Bằng khen của ông A”, the words would halve one person's award.
+    return replace(amendment, title=f"{title} (hủy bỏ một phần Quyết định số {amendment.refers_to_number})")
+
+
 def sync_change_with_grant(
     amendment: Decision, grant: Decision, amendments: Iterable[Decision], other_titles: OtherTitles
 ) -> Decision:

@@ -5,6 +5,7 @@ from typing import Annotated
 
 from suyton.domain import errors
 from suyton.domain.citation_text import check_merit_length, normalize_merit
+from suyton.domain.decision.grant_references import mark_partial_cancellation
 from suyton.domain.decision.requests.base import OnDecision
 from suyton.domain.decision.signers import check_role_may_sign, check_signer_or_chairman
 from suyton.domain.decision.state import Decision, mark_sent_back
@@ -160,7 +161,7 @@ class StrikeRecipient(OnDecision):
             for recipient in case.recipients
         )
         name = recipients_by_id[self.nomination_id].honoured_name
-        after = replace(case, recipients=recipients, paper=None)
+        after = mark_partial_cancellation(replace(case, recipients=recipients, paper=None))
         return Change(after, {"nomination": self.nomination_id, "unit": name})
 
 
