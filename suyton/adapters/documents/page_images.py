@@ -118,10 +118,14 @@ def prepend_sheets(cover_pdf: bytes, pdf: bytes) -> bytes:
     return output.getvalue()
 
 
+def count_pages(pdf: bytes) -> int:
+    with _open_pdf(pdf) as document:
+        return len(document)
+
+
 def can_open_pdf(pdf: bytes) -> bool:
     try:
-        with _open_pdf(pdf) as document:
-            return len(document) > 0
+        return count_pages(pdf) > 0
     except DocumentDamaged:
         return False
 

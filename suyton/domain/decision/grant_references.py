@@ -10,6 +10,7 @@ from dataclasses import replace
 from datetime import datetime
 
 from suyton.domain import errors
+from suyton.domain.audit import CITED_BY_FACT
 from suyton.domain.decision.corrections import apply_corrected_details, apply_later_decisions
 from suyton.domain.decision.issuing.paper import get_decision_date
 from suyton.domain.decision.issuing.prizes import with_calculated_prizes, with_recipients
@@ -19,6 +20,7 @@ from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.state import NO_CORRECTIONS, Decision, DecisionKind, Recipient
 from suyton.domain.nomination.printed_recipient_line import RecipientLine
 from suyton.domain.nomination.state import Nomination
+from suyton.domain.procedure import Step
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.working_days import HANOI, format_official_date, to_local_date
 
@@ -184,6 +186,33 @@ def check_awards_changeable(
     for case in nominations:
         if case.destroyed_at is not None:
             raise errors.DossierDestroyed(on=f"{case.destroyed_at.astimezone(HANOI):%d/%m/%Y}")
+
+
+def check_citing_amendments_confirmed(
+    before: Decision, step: Step[Decision], issued_amendments: Iterable[Decision]
+) -> None:
+    """Raise NumberCited unless the clerk has named each amendment that the step leaves with a misleading number.
+
+    That is one of this decision that cites the number which it gives up, or one of another that cites its new number.
+    """
+    after = step.state
+    misleading_amendments = []
+    for amendment in issued_amendments:
+        loses_number = _cites_number(amendment, before) and not _cites_number(amendment, after)
+        takes_number = _cites_number(amendment, after) and not _cites_number(amendment, before)
+        if loses_number if amendment.refers_to == after.id else takes_number:
+            misleading_amendments.append(amendment)
+
+    amendment_numbers = [amendment.number for amendment in misleading_amendments]
+    confirmed_numbers = step.entry.facts.get(CITED_BY_FACT, "").split("; ")
+    if not set(amendment_numbers) <= set(confirmed_numbers):
+        cited_numbers = sorted({amendment.refers_to_number for amendment in misleading_amendments})
+        raise errors.NumberCited(number=", ".join(cited_numbers), cited_by=errors.ListFact(amendment_numbers))
+
+
+def _cites_number(amendment: Decision, decision: Decision) -> bool:
+    cited_day = amendment.refers_to_day or get_decision_date(amendment)  # older decisions store only the number
+    return amendment.refers_to_number == decision.number and cited_day.year == get_decision_date(decision).year
 
 
 def check_undo_keeps_current_number(restored_case: Nomination, decisions: Iterable[Decision]) -> None:

@@ -45,7 +45,8 @@ def _inspect_scanned_pdf(pdf: bytes) -> bytes:
         qr_codes: list[str] = []
         for picture in pictures:
             qr_codes.extend(code.text for code in zxingcpp.read_barcodes(picture))
-    return json.dumps({"text": text, "has_image": has_image, "qr_codes": qr_codes}).encode()
+        inspection = {"text": text, "has_image": has_image, "qr_codes": qr_codes, "page_count": len(document)}
+    return json.dumps(inspection).encode()
 
 
 def _has_image(page: pypdfium2.PdfPage) -> bool:

@@ -12,6 +12,7 @@ from suyton.domain.decision.procedure import SIGNED_STAGES, STAGES_BEFORE_ISSUE,
 from suyton.domain.decision.state import Decision, DecisionKind
 from suyton.domain.errors import AlreadyCancelled, DocumentNotPrepared, DossierDestroyed, GrantChanged
 from suyton.domain.nomination.state import Nomination
+from suyton.domain.procedure import Step
 
 
 def list_changes_to_grants(session: Session, *grant_ids: str) -> Sequence[Decision]:
@@ -108,6 +109,21 @@ def check_correction_or_cancellation(session: Session, change: Decision, previou
         if previous_stage is DecisionStage.IN_SIGNING:
             raise DocumentNotPrepared(title=change.title) from error
         raise
+
+
+def check_number_not_cited(session: Session, before: Decision, step: Step[Decision]) -> None:
+    """Raise NumberCited if the step gives or changes a number that issued amendments cite, unless it names them."""
+    after = step.state
+    if not after.number or (after.number, after.dated_on) == (before.number, before.dated_on):
+        return
+    query = select(DecisionRow.state).where(
+        DecisionRow.refers_to != "",
+        DecisionRow.province_id == after.province_id,
+        DecisionRow.stage == DecisionStage.ISSUED,
+        DecisionRow.state["refers_to_number"].as_string().in_([before.number, after.number]),
+    )
+    amendments = session.scalars(query.order_by(DecisionRow.stage_since))
+    grant_references.check_citing_amendments_confirmed(before, step, amendments)
 
 
 def check_undo_keeps_corrections(session: Session, before: Nomination, after: Nomination) -> None:

@@ -10,7 +10,10 @@ from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.audit.log import lock_audit_chain
 from suyton.adapters.persistence.decisions.award_checks import check_recipients
-from suyton.adapters.persistence.decisions.corrections_and_cancellations import list_changes_to_grants
+from suyton.adapters.persistence.decisions.corrections_and_cancellations import (
+    check_number_not_cited,
+    list_changes_to_grants,
+)
 from suyton.adapters.persistence.decisions.drafters import check_signer_is_not_drafter, find_drafter
 from suyton.adapters.persistence.decisions.lost_decision_numbers import is_number_taken
 from suyton.adapters.persistence.mapping import from_row, list_columns
@@ -78,6 +81,7 @@ class PaperEntries(Queries):
             after = check_paper_entry_step(session, step, before).state
             if is_number_taken(session, after):  # a dry run allocates no number
                 raise NumberTaken(number=after.number)
+            check_number_not_cited(session, before, step)
             return after
 
 

@@ -39,6 +39,8 @@ class AmendedDecision:
 
     number: str
     dated_on: date | None
+    cited_numbers: tuple[str, ...] = ()
+    """The number by which the paper cites it, if that was corrected since."""
 
 
 @dataclass(frozen=True)
@@ -76,6 +78,8 @@ class PaperStanding:
     """The positions in ``recipients``, from 0, of those whose award was cancelled."""
     cancels_in_part: bool = False
     """Whether it is a cancellation that names only some of its decision's recipients."""
+    cited_numbers: tuple[str, ...] = ()
+    """Its former numbers by which corrections and cancellations cite it."""
 
 
 def build_public_decision_status(
@@ -104,8 +108,11 @@ def build_public_decision_status(
     }
 
     later_changes = list_later_changes(decision, amendments)
+    amends = None
     if amended_decision:
         later_changes = [replace(change, code="") for change in later_changes]
+        cited_numbers = _list_former_numbers_cited(amended_decision, [decision])
+        amends = AmendedDecision(amended_decision.number, amended_decision.dated_on, cited_numbers)
 
     present_state = derive_present_state(decision, later_changes, amended_decision)
     changed_recipients = present_state.changed_recipients
@@ -127,7 +134,7 @@ def build_public_decision_status(
         sha256=decision.issued_paper.sha256,
         is_on_paper=decision.is_on_paper,
         namesakes=tuple(namesakes_by_id.values()),
-        amends=AmendedDecision(amended_decision.number, amended_decision.dated_on) if amended_decision else None,
+        amends=amends,
         corrected_names=_list_corrected_names(decision.current_recipients),
         validity=present_state.validity or PaperValidity.ISSUED,
         present_names=tuple(present_names_by_id.values()),
@@ -135,7 +142,13 @@ def build_public_decision_status(
             index for index, nomination_id in enumerate(names_by_id) if nomination_id in cancelled_ids
         ),
         cancels_in_part=present_state.cancels_in_part,
+        cited_numbers=_list_former_numbers_cited(decision, later_changes),
     )
+
+
+def _list_former_numbers_cited(grant: Decision, amendments: Iterable[Decision]) -> tuple[str, ...]:
+    cited_numbers = {amendment.refers_to_number for amendment in amendments if amendment.refers_to == grant.id}
+    return tuple(sorted(cited_numbers - {grant.number}))
 
 
 def _list_corrected_names(recipients: Sequence[Recipient]) -> tuple[str, ...]:

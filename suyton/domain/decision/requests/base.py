@@ -1,9 +1,10 @@
 """The base class of the acts on a decision, and helpers for both digital signing and signing on paper."""
 
 from collections.abc import Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 
 from suyton.domain import errors
+from suyton.domain.audit import CITED_BY_FACT, HASHED_IF_SET
 from suyton.domain.decision.procedure import PROCEDURE
 from suyton.domain.decision.state import Decision, DecisionKind, Recipient, build_role_scopes
 from suyton.domain.documents import DocumentReference
@@ -41,6 +42,17 @@ class OnDecision(Request[Decision]):
 
     def get_role_scopes(self, case: Decision) -> Scopes:
         return build_role_scopes(case)
+
+
+class OnNumber(OnDecision):
+    """Base class of the acts that give a decision its number, or change it."""
+
+    cited_by: tuple[str, ...] = field(default=(), kw_only=True, metadata=HASHED_IF_SET)
+    """To go on after 409 `number_cited`: the numbers of the corrections and cancellations in its `lists.cited_by`."""
+    refusals = [errors.NumberCited]
+
+    def build_citation_audit_facts(self) -> dict[str, str]:
+        return {CITED_BY_FACT: "; ".join(self.cited_by)} if self.cited_by else {}
 
 
 @dataclass(frozen=True)

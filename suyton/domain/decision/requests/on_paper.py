@@ -5,13 +5,14 @@ from datetime import date, datetime
 from typing import Annotated
 
 from suyton.domain import errors
-from suyton.domain.audit import HASHED_IF_SET
+from suyton.domain.audit import HASHED_IF_SET, PRINT_PAGES_FACT, SCAN_PAGES_FACT
 from suyton.domain.decision.hand_signed_annulment import revert_entry_to_draft
 from suyton.domain.decision.issuing.prizes import with_calculated_prizes, with_recipients
 from suyton.domain.decision.issuing.signing_capacity import with_paper_signer_and_capacity
 from suyton.domain.decision.requests.base import (
     DrawnPaper,
     OnDecision,
+    OnNumber,
     build_prize_audit_facts,
     check_numbers_usable,
     mark_issued_and_maybe_published,
@@ -37,7 +38,7 @@ _ANNULMENT_REFUSALS = (
 )
 
 
-class OnPaper(OnDecision):
+class OnPaper(OnNumber):
     """The details that the records clerk enters from a paper signed by hand and stamped."""
 
     number: int
@@ -52,6 +53,9 @@ class OnPaper(OnDecision):
     """The assignment under which they signed for the Chairman on that date."""
     photos: Files = field(default=(), kw_only=True, metadata=HASHED_IF_SET)
     """One photo per page, in place of ``scan``. The API turns them into a PDF."""
+    scan_pages: Annotated[int, LookedUp] = field(default=0, kw_only=True)
+    print_pages: Annotated[int, LookedUp] = field(default=0, kw_only=True)
+    """The pages of the print that a new scan shows; 0 without a new scan, or if the service printed none."""
     refusals = [
         errors.DayAhead,
         errors.DayBeforeDraft,
@@ -111,7 +115,10 @@ class OnPaper(OnDecision):
             "capacity": after.capacity,
             "assignment": after.assignment_id,
             "sha256": after.issued_paper.sha256,
+            **self.build_citation_audit_facts(),
         }
+        if self.scan_pages < self.print_pages:
+            details |= {SCAN_PAGES_FACT: str(self.scan_pages), PRINT_PAGES_FACT: str(self.print_pages)}
         return Change(after, details)
 
 
