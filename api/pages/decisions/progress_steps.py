@@ -23,8 +23,7 @@ def build_decision_progress_steps(
         for step in decision.review.steps
     ]
     if decision.stage in ENDED_EARLY_STAGES:
-        outcome = "taken_back" if decision.is_taken_back else decision.stage
-        last_step = ProgressStep(ctx.get_label("stage.office", outcome), StepStatus.NOW, stage_day)
+        last_step = ProgressStep(ctx.get_label("stage.office", decision.shown_stage), StepStatus.NOW, stage_day)
         cleared_steps = (
             ProgressStep(name, StepStatus.DONE, ctx.build_deadline_view(done_at).day)
             for name, done_at in review_times

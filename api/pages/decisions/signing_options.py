@@ -40,12 +40,7 @@ def build_signing_options(ctx: PageContext, decision: Decision) -> SigningOption
         methods = replace(methods, digital=True, on_paper=False)
         return SigningOptions(methods, has_key, methods.seal_has_certificate, print_url="")
 
-    is_correction_or_cancellation = bool(decision.refers_to)
-    if (
-        is_correction_or_cancellation
-        and not ctx.past_day
-        and ctx.container.database.unsigned_drafts.is_change_obsolete(decision)
-    ):
+    if is_overtaken_draft(ctx, decision):
         methods = replace(methods, digital=False, on_paper=False)
         return SigningOptions(
             methods, has_key=False, has_certificate=False, print_url="", amends_unchangeable_award=True
@@ -58,6 +53,13 @@ def build_signing_options(ctx: PageContext, decision: Decision) -> SigningOption
     has_key = ctx.container.has_key(decision.signer_id)
     print_url = build_printable_draft_url(decision)
     return SigningOptions(methods, has_key, methods.signer_has_certificate, print_url if methods.on_paper else "")
+
+
+def is_overtaken_draft(ctx: PageContext, decision: Decision) -> bool:
+    """Return whether this is the draft of a correction or cancellation whose award can no longer be changed."""
+    if not decision.refers_to or decision.stage is not DecisionStage.IN_SIGNING or ctx.past_day:
+        return False
+    return ctx.container.database.unsigned_drafts.is_change_obsolete(decision)
 
 
 def build_printable_draft_url(decision: Decision) -> str:

@@ -8,7 +8,9 @@ import pytest
 from suyton.adapters.persistence.queries.visibility import EVERYTHING
 from suyton.domain import errors
 from suyton.domain.decision.draft_review import DraftReview, ReviewStep
-from suyton.domain.decision.requests import ClearDraft, ReturnDraft, WordMerit
+from suyton.domain.decision.requests import ClearDraft, ReturnDraft, TakeBackDraft, WordMerit
+from suyton.domain.decision.state import DecisionKind
+from suyton.domain.nomination.outcomes.codes import CancellationGround
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.time_limits import find_max_time_at_stage
 from suyton.domain.roles_and_permissions import Appointment, Role
@@ -195,3 +197,29 @@ def test_each_restart_of_the_signing_limit_extends_the_time_allowed(registrar):
     (signing,) = [stage for stage in timeliness.kinds[0].stages if stage.stage is NominationStage.IN_SIGNING]
     usual_limit = find_max_time_at_stage(NominationStage.IN_SIGNING, rulebook).value
     assert signing.limits == (usual_limit, usual_limit + 4 * rulebook.signing_limit_working_days.value)
+
+
+async def test_an_amendment_that_a_cancellation_has_overtaken_waits_for_no_reviewer(reviewed, visitor):
+    grant = reviewed.database.case_queries.get_decision("d-0")
+    cases = reviewed.database.cases.load_nominations((grant.current_recipients[0].nomination_id,))
+    reviewed.draft_correction("d-correction", grant.id, cases)
+    correction = put_in_review(reviewed, "d-correction")
+    terms = {"kind": DecisionKind.CANCEL, "ground": CancellationGround.FORGED_EVIDENCE, "explanation": "Khai sai"}
+    reviewed.sign_and_issue(reviewed.draft_change("d-cancellation", grant.id, cases, names={}, **terms))
+
+    page = await open_as(visitor, FIRST_REVIEWER, "/decisions/d-correction")
+    assert "clear_draft" not in page.acts
+    with pytest.raises(errors.AlreadyCancelled):
+        clear(reviewed, correction, FIRST_REVIEWER)
+
+    await open_as(visitor, "so-noi-vu", "/")
+    for path in ("/decisions", "/decisions.csv", "/decisions/d-correction"):
+        text = (await visitor.get(path)).text
+        assert "Không thể hoàn tất" in text  # "Cannot be completed"
+        assert "Chờ soát xét" not in text  # "To review"
+
+
+async def test_the_export_calls_a_withdrawn_draft_what_the_list_calls_it(reviewed, visitor):
+    reviewed.record_request(store_draft_in_review(reviewed, "d-31"), TakeBackDraft(reviewed.actor("so-noi-vu")))
+    assert "Đã rút lại để sửa" in (await open_as(visitor, "so-noi-vu", "/decisions")).words  # "Withdrawn to be changed"
+    assert "Đã rút lại để sửa" in (await visitor.get("/decisions.csv")).text

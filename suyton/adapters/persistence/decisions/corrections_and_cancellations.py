@@ -72,8 +72,8 @@ def is_change_obsolete(session: Session, change: Decision) -> bool:
     return False
 
 
-def check_correction_or_cancellation(session: Session, change: Decision, previous_stage: DecisionStage | None) -> None:
-    """Check a correction or cancellation when it is drafted, signed, numbered or issued.
+def check_correction_or_cancellation(session: Session, change: Decision, before: Decision | None) -> None:
+    """Check a correction or cancellation when it is drafted, cleared, signed, numbered or issued.
 
     Raises:
         AlreadyCancelled, DossierDestroyed: see :func:`citing.check_awards_changeable`.
@@ -81,10 +81,12 @@ def check_correction_or_cancellation(session: Session, change: Decision, previou
         NameUnchanged: see :func:`citing.check_correction_has_effect`.
     """
     is_correction_or_cancellation = bool(change.refers_to)
-    is_new_draft = previous_stage is None
+    previous_stage = before.stage if before else None
+    is_new_draft = before is None
+    is_cleared = before is not None and len(change.review.clearances) > len(before.review.clearances)
     is_number_released = previous_stage is DecisionStage.NUMBERED and change.stage is DecisionStage.SIGNED
     is_advancing = change.stage in SIGNED_STAGES and change.stage is not previous_stage and not is_number_released
-    if not is_correction_or_cancellation or not (is_advancing or is_new_draft):
+    if not is_correction_or_cancellation or not (is_new_draft or is_cleared or is_advancing):
         return
 
     # Locked first, so that two changes of one award or prize, or a corrected entry, come one after another.
@@ -97,8 +99,8 @@ def check_correction_or_cancellation(session: Session, change: Decision, previou
     all_grant_changes = list_changes_to_grants(session, change.refers_to)
 
     grant_references.check_awards_changeable(change, all_grant_changes, nominations)
-    was_unsigned = previous_stage in {None, DecisionStage.IN_SIGNING}
-    if grant and was_unsigned and change.kind is DecisionKind.CORRECT:
+    is_being_signed = is_advancing and previous_stage is DecisionStage.IN_SIGNING
+    if grant and (is_new_draft or is_being_signed) and change.kind is DecisionKind.CORRECT:
         grant_references.check_correction_has_effect(change, grant, all_grant_changes, for_every_recipient=is_new_draft)
 
     if grant is None or not is_advancing:

@@ -50,6 +50,7 @@ class ClearDraft(OnReview):
     """Only the province's central offices and reviewers can read it."""
     endpoint = Endpoint("/clearances", "Clear a draft as its reviewer")
     example = {"remark": "Đã kiểm tra nội dung và thể thức."}
+    refusals = [errors.AlreadyCancelled]
 
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         review_step = self.require_own_step(case, act)

@@ -157,8 +157,7 @@ def _list_cover_lines(
     get_label = sources.get_vietnamese_label
     if isinstance(case, Decision):
         yield wording.format_message("vi", "summary.award"), get_label("award", case.award_id)
-        stage = "in_review" if case.pending_review else case.stage
-        yield wording.format_message("vi", "summary.stage"), get_label("stage.decision", stage)
+        yield wording.format_message("vi", "summary.stage"), get_label("stage.decision", case.shown_stage)
         names = "; ".join(recipient.honoured_name for recipient in case.current_recipients[:NAMES_ON_COVER])
         other_count = case.recipient_count - NAMES_ON_COVER
         recipients_line = (
