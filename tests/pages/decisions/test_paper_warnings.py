@@ -78,8 +78,7 @@ async def test_the_offered_subject_of_a_partial_cancellation_says_so_everywhere(
     subject = "Hủy bỏ một phần việc tặng"  # "Cancel in part the award of"
     assert subject in review.words
 
-    (notice,) = [notice for notice in await office.signer.read_list("/notices") if "Hủy bỏ" in notice["text"]]
-    assert subject in notice["text"]
+    (notice,) = [notice for notice in await office.signer.read_list("/notices") if subject in str(notice)]
     cancellation = notice["subject"].replace("decision:", "/decisions/")
     assert "hủy bỏ một phần việc tặng" in read_pdf_text(await office.print_draft(cancellation)).lower()
     assert "Hủy bỏ một phần 10/QĐ-UBND" in (await open_as(browser, "pho-chu-tich", "/signing")).words

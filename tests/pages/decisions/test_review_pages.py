@@ -212,7 +212,7 @@ async def test_an_amendment_that_a_cancellation_has_overtaken_waits_for_no_revie
     with pytest.raises(errors.AlreadyCancelled):
         clear(reviewed, correction, FIRST_REVIEWER)
 
-    await open_as(visitor, "so-noi-vu", "/")
+    await open_as(visitor, "so-noi-vu", "/decisions")
     for path in ("/decisions", "/decisions.csv", "/decisions/d-correction"):
         text = (await visitor.get(path)).text
         assert "Không thể hoàn tất" in text  # "Cannot be completed"

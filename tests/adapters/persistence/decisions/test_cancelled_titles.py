@@ -33,6 +33,7 @@ def grant_title(office, prize_vnd, number):
 
 def sign_cancellation(office, case):
     terms = {"kind": DecisionKind.CANCEL, "ground": CancellationGround.FALSE_DECLARATION, "explanation": "Sai"}
+    terms["refers_to_day"] = office.database.case_queries.get_decision(case.decision_id).dated_on
     draft = office.draft_change("d-signed", case.decision_id, (case,), {}, is_on_paper=False, dated_on=None, **terms)
     return office.sign_decision(draft)
 
