@@ -4,12 +4,12 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 
 from suyton.domain import errors
-from suyton.domain.audit import CITED_BY_FACT, HASHED_IF_SET
+from suyton.domain.audit import CITED_BY_FACT, HASHED_IF_SET, hash_user_input
 from suyton.domain.decision.procedure import PROCEDURE
 from suyton.domain.decision.state import Decision, DecisionKind, Recipient, build_role_scopes
 from suyton.domain.documents import DocumentReference
 from suyton.domain.procedure import Act, Change, Scopes
-from suyton.domain.request import Request
+from suyton.domain.request import Request, map_input_field_types
 
 AWARD_CHECK_REFUSALS = (
     errors.AwardAlreadyHeld,
@@ -50,6 +50,11 @@ class OnNumber(OnDecision):
     cited_by: tuple[str, ...] = field(default=(), kw_only=True, metadata=HASHED_IF_SET)
     """To go on after 409 `number_cited`: the numbers of the corrections and cancellations in its `lists.cited_by`."""
     refusals = [errors.NumberCited]
+
+    def hash_every_input_field(self) -> str:
+        """Leave out `cited_by`, which the older audit entries that hash every field did not have."""
+        names = (name for name in map_input_field_types(type(self)) if name != "cited_by")
+        return hash_user_input({name: getattr(self, name) for name in names})
 
     def build_citation_audit_facts(self) -> dict[str, str]:
         return {CITED_BY_FACT: "; ".join(self.cited_by)} if self.cited_by else {}
