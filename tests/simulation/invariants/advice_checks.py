@@ -18,7 +18,7 @@ _ABOUT_ACHIEVEMENT = ("achievement_", "earlier_year_", "movement_", "period_", "
 
 def name_refusal(answer: Mapping[str, Any]) -> str:
     """Name a refusal by its code, its variant and what it is about."""
-    facts = answer.get("facts", {})
+    facts = answer.get("facts", {}) if answer.get("code") else {}  # a record that was read has a list of facts
     about = facts.get("name"), facts.get("per"), facts.get("size")
     return " ".join(filter(None, (answer.get("code"), facts.get("variant"), *about)))
 
