@@ -198,6 +198,7 @@ def drafted(url: str, papers: Path) -> str:
         for nominee in ({}, {"subject_kind": "individual", "subject_name": "Hà Văn Rút"}):
             proposed = unit.nominations.propose(unit_id="so-y-te", award_id=MERIT, **deed, **nominee)
             case_ids.append(proposed["chain"].partition(":")[2])
+            office.nominations.eligibility(case_ids[-1])
             office.nominations.pass_appraisal(case_ids[-1], remark="Đã xem bản giấy.")
         body = {"award_id": MERIT, "title": "Tặng Bằng khen", "signer_id": "pho-chu-tich"}
         receipt = office.decisions.draft(nomination_ids=case_ids, **body)

@@ -22,6 +22,7 @@ def redact_decision(decision: Decision) -> Decision:
         decision,
         recipients=decision.current_recipients,
         reason="",
+        earlier_draft_id="",
         annulment_request=None,
         annulled_entries=(),
         review=DraftReview(),

@@ -121,8 +121,8 @@ class VoteRange:
 @dataclass(frozen=True)
 class Briefing:
     recipient_briefings: tuple[RecipientBriefing, ...]
-    earlier_drafts: tuple[Decision, ...] = ()
-    """Of a draft, those that last had its names and came back."""
+    earlier_drafts: Sequence[Decision] = ()
+    """Of a draft, those that came back and with which it is compared."""
 
     @property
     def unusual_first(self) -> list[RecipientBriefing]:

@@ -1,6 +1,6 @@
 """Loads decisions as their reviewers, signer and records clerk are shown them: today's words, prizes and warnings."""
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from datetime import date
 from functools import cache
@@ -98,12 +98,30 @@ class BriefedDecision:
         words = {hash_decision_content(self.decision)}
         if self.office_words:
             words.add(hash_text(repr(self.office_words)))
+        return Reading(self.decision.revision, frozenset(words), frozenset(self._map_texts_by_hash(wording, "vi")))
 
-        warnings = {hash_warning("remark", remark) for remark in self.decision.review.remarks}
-        for warning in self.format_warnings(wording, "vi"):
+    def describe_unseen(self, shown: Reading, wording: Wording, language: Language) -> Iterator[str]:
+        """Say what a page that has shown this reading lacked."""
+        if hash_decision_content(self.decision) not in shown.words:
+            yield wording.format_message(language, "page.briefing.words_changed")
+        if (office := self.office_words) and hash_text(repr(office)) not in shown.words:
+            texts = [office.issuer, office.place, office.authority, *office.legal_bases, office.proposed_by]
+            texts += [*office.carried_out_by, *office.copies_to]
+            yield wording.format_message(language, "page.briefing.office_changed", words="; ".join(texts))
+        for warning_hash, text in self._map_texts_by_hash(wording, language).items():
+            if warning_hash not in shown.warnings:
+                yield text
+
+    def _map_texts_by_hash(self, wording: Wording, language: Language) -> dict[str, str]:
+        """Map the hashes of the remarks and of the warnings to weigh, which are the same in every language."""
+        texts_by_hash = {hash_warning("remark", remark): remark for remark in self.decision.review.remarks}
+        shown_warnings = self.format_warnings_with_names(wording, language)
+        for warning, shown_warning in zip(self.format_warnings(wording, "vi"), shown_warnings, strict=True):
             if warning.code not in NUMBERING_WARNING_CODES:
-                warnings.add(hash_warning(warning.code, f"{warning.nomination_id} {warning.text}"))
-        return Reading(self.decision.revision, frozenset(words), frozenset(warnings))
+                texts_by_hash[hash_warning(warning.code, f"{warning.nomination_id} {warning.text}")] = (
+                    shown_warning.text
+                )
+        return texts_by_hash
 
     def format_warnings_with_names(self, wording: Wording, language: Language) -> list[BriefingWarning]:
         """List the warnings, each beginning with the recipient whom it concerns."""

@@ -1,5 +1,6 @@
 """What the pages offer after a draft came back, and what its signer learns of names that have left it."""
 
+import re
 from functools import partial
 
 import pytest
@@ -127,6 +128,63 @@ async def test_a_new_draft_says_how_it_differs_from_the_one_that_came_back(own_p
         assert name in changes[code]["text"]
         assert "Hà Văn Bình" not in changes[code]["text"]
         assert changes[code]["text"] in page.words
+
+
+async def map_redraft_warnings(client, path):
+    warnings = (await (await sign_in_client(client, SIGNER)).read(f"{path}/briefing"))["warnings"]
+    return {warning["code"]: warning["text"] for warning in warnings if warning["earlier_draft_id"]}
+
+
+async def test_a_new_draft_without_any_of_the_earlier_names_is_compared_too(own_province):
+    client = own_province.client
+    wrong, right = await nominate(client, "Hà Văn An", "Hà Văn Bình")
+    old_path = await draft(client, [wrong])
+    await act_as(client, SIGNER, f"{old_path}/sending-back", reason="Sai người")
+    await wait_for_stage(client, [wrong], "awaiting_decision")
+    page = await open_as(client, STANDING_BODY, f"/decisions/new?sent_back={old_path.rpartition('/')[2]}")
+    await confirm(client, page.form("draft"), {"nomination_id": [right]})
+    await wait_for_stage(client, [right], "in_signing")
+
+    new_id = (await own_province.office.read(f"/nominations/{right}"))["decision_id"]
+    warnings = await map_redraft_warnings(client, f"/decisions/{new_id}")
+    assert "Hà Văn An" in warnings["redraft_left"]
+    assert "Hà Văn Bình" in warnings["redraft_joined"]
+
+
+async def test_the_cancellation_of_another_name_is_compared_with_the_one_that_came_back(own_province):
+    client = own_province.client
+    grant_path, (wrong, right) = await grant(client, "Hà Văn An", "Hà Văn Bình")
+    cancel = partial(act_as, client, STANDING_BODY, f"{grant_path}/cancellations", **CHANGE, **GROUND)
+    await act_as(client, SIGNER, f"/decisions/{await cancel(nomination_ids=[wrong])}/sending-back", reason="Sai người")
+
+    warnings = await map_redraft_warnings(client, f"/decisions/{await cancel(nomination_ids=[right])}")
+    assert "Hà Văn An" in warnings["redraft_left"]
+    assert "Hà Văn Bình" in warnings["redraft_joined"]
+
+
+async def test_a_withdrawn_draft_does_not_hide_the_difference_from_the_one_that_was_sent_back(own_province):
+    client = own_province.client
+    stays, leaves, joins = await nominate(client, "Hà Văn An", "Hà Văn Bình", "Lý Thị Mới")
+    await act_as(client, SIGNER, f"{await draft(client, [stays, leaves])}/sending-back", reason="Xem lại")
+    await wait_for_stage(client, [stays, leaves], "awaiting_decision")
+    await act_as(client, STANDING_BODY, f"{await draft(client, [stays, joins])}/taking-back")
+    await wait_for_stage(client, [stays, joins], "awaiting_decision")
+
+    warnings = await map_redraft_warnings(client, await draft(client, [stays, joins]))
+    assert "Hà Văn Bình" in warnings["redraft_left"]
+    assert "Lý Thị Mới" in warnings["redraft_joined"]
+
+
+async def test_the_page_for_many_signatures_shows_every_name_and_says_that_words_have_changed(own_province):
+    client = own_province.client
+    case_ids = await nominate(client, "Hà Văn An", "Hà Văn Bình")
+    path = await draft(client, case_ids)
+    form = (await open_as(client, SIGNER, "/signing/all")).form("sign")
+    await act_as(client, STANDING_BODY, f"{path}/merits", merit="Đã dập cháy", nomination_ids=case_ids[1:])
+
+    words = read_page((await client.post(form.action, data=form.untouched | {"secret": SECRET})).text).words
+    assert "Mới có sau khi mở trang này: Tên, thành tích" in words  # "New since you opened this page: A name"
+    assert re.search(r"Hà Văn Bình[^:;]*: Đã dập cháy", words)
 
 
 async def test_whoever_has_had_a_draft_is_notified_and_warned_of_the_names_that_left_it(own_province):

@@ -23,7 +23,9 @@ async def draft(own_province):
     with own_province.database.engine.begin() as connection:
         connection.execute(delete(DecisionNumberRow))
     draft = await Draft.create(own_province.client)
+    await draft.read_briefing()
     await draft.signer.post_act_ok(f"{draft.path}/signature", PIN)
+    await draft.clerk.read(f"{draft.path}/briefing")
     return draft
 
 

@@ -50,7 +50,7 @@ async def test_an_amendment_names_its_decision_and_the_later_cancellation_of_its
     cancellation = await issue_amendment(client, f"{grant_path}/cancellations", cancelled, case["id"])
 
     status = (await client.get(f"/api/v1/verify/{correction['code']}")).json()
-    assert status["amends"] == {"number": grant["number"], "dated_on": grant["dated_on"]}
+    assert status["amends"] == {"number": grant["number"], "dated_on": grant["dated_on"], "cited_numbers": []}
     assert (status["recipients"], status["corrected_names"]) == (["Hà Văn Hung"], ["Hà Văn Hưng"])
     (change,) = status["changes"]
     assert (change["number"], change["names"], change["code"]) == (cancellation["number"], ["Hà Văn Hung"], "")
