@@ -58,9 +58,9 @@ class FormRead:
         return " ".join(self.text.split())
 
     @property
-    def given(self) -> dict[str, str]:
-        """The first value of each field."""
-        return {name: values[0] for name, values in self.fields.items()}
+    def given(self) -> dict[str, Any]:
+        """The first value of each field, and all that say what the page has shown."""
+        return {name: values if name == "shown" else values[0] for name, values in self.fields.items()}
 
 
 @dataclass
