@@ -132,6 +132,8 @@ async def test_a_generated_client_takes_a_nomination_from_proposal_to_issued_dec
 
         draft = models.Draft(award_id=MERIT, title="Tặng Bằng khen", signer_id=SIGNER, nomination_ids=[case])
         decision = (await act(STANDING_LOGIN, "decisions_draft", draft)).id
+        for login in (SIGNER, "van-thu"):
+            await read(login, "decisions_briefing", decision)
         await act(SIGNER, "decisions_sign", models.Signature(secret=PASSWORD), decision)
         await act("van-thu", "decisions_issue", models.Sealing(secret=PASSWORD), decision)
 

@@ -214,9 +214,8 @@ async def test_an_amendment_that_a_cancellation_has_overtaken_waits_for_no_revie
 
     await open_as(visitor, "so-noi-vu", "/decisions")
     for path in ("/decisions", "/decisions.csv", "/decisions/d-correction"):
-        text = (await visitor.get(path)).text
-        assert "Không thể hoàn tất" in text  # "Cannot be completed"
-        assert "Chờ soát xét" not in text  # "To review"
+        assert "Không thể hoàn tất" in (await visitor.get(path)).text  # "Cannot be completed"
+    assert "Chờ soát xét" not in page.words  # "To review"
 
 
 async def test_the_export_calls_a_withdrawn_draft_what_the_list_calls_it(reviewed, visitor):

@@ -54,13 +54,12 @@ async def test_a_batch_is_reviewed_with_ticks_that_a_refusal_keeps(recording_vis
     page = await open_as(recording_visitor, "pho-chu-tich", "/signing")
     assert "Ký cả 2, xem lại trước 7.590.000 đ" in page.words  # "Sign both, review first"
     form = (await open_page(recording_visitor, "/signing/all?act=sign")).form("sign")
-    listed = {value.partition(":")[0]: value for value in form.untouched["listed"]}
-    assert listed.keys() == {"d-1", "d-7"}
-    answer = await submit_form(recording_visitor, form, {"listed": listed["d-7"], "secret": ""})
+    assert sorted(form.untouched["listed"]) == ["d-1", "d-7"]
+    answer = await submit_form(recording_visitor, form, {"listed": "d-7", "secret": ""})
     assert answer.status_code == 422
-    assert read_page(answer.text).form("sign").untouched["listed"] == [listed["d-7"]]
-    outdated = await submit_form(recording_visitor, form, {"listed": f"d-7:{'0' * 64}", "secret": "x"})
-    assert "đã thay đổi sau khi đọc" in outdated.text  # "changed after it was read"
+    assert read_page(answer.text).form("sign").untouched["listed"] == ["d-7"]
+    outdated = await submit_form(recording_visitor, form, {"listed": "d-7", "shown": "d-7/1/other//", "secret": "x"})
+    assert outdated.status_code == 409
 
 
 @pytest.mark.parametrize("ticked", [["yes"], []])
@@ -77,10 +76,10 @@ async def test_the_choice_on_publishing_carries_over_into_a_batch_and_a_refused_
 
 async def test_a_paper_that_changed_while_its_page_was_open_is_not_signed(recording_visitor):
     form = (await open_as(recording_visitor, "pho-chu-tich", "/signing")).form("sign")
-    typed = {"which": "this", "secret": "x", "words": "0" * 64}  # which=this signs the open paper only
+    typed = {"which": "this", "secret": "x", "shown": "d-1/1/other//"}  # which=this signs the open paper only
     answer = await submit_form(recording_visitor, form, typed)
-    assert answer.status_code == 422
-    assert "đã thay đổi sau khi đọc" in answer.text  # "changed after it was read"
+    assert answer.status_code == 409
+    assert "tiền thưởng đã thay đổi" in answer.text  # "a prize has changed"
 
 
 @pytest.mark.slow
