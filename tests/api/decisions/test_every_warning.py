@@ -48,7 +48,7 @@ def plant_in_briefings(patch, code):
         fact = UnusualFact(code, statement=f"planted {code}")
         patch.setattr(signer_briefings, "list_unusual_facts", lambda *_, **__: (fact,))
     else:
-        warning = signer_briefings.DecisionWarning(code, "page.redraft.left", {"names": f"planted {code}"})
+        warning = signer_briefings.DecisionWarning(code, "redraft_change.left", {"names": f"planted {code}"})
         patch.setattr(briefed_decisions, "list_decision_warnings", lambda *_: [warning])
 
 

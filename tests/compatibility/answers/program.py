@@ -8,6 +8,7 @@ from hashlib import sha256
 
 import httpx
 
+from tests.api.callers import list_reads_before
 from tests.environments.province import PASSWORD
 from tests.support.servers.embedded import START, serve_at_fixed_date
 
@@ -40,7 +41,9 @@ class Program:
         return self._record(request_name, self._send(login, "GET", path))
 
     def attempt(self, login, path, **fields):
-        """Send an act that may be refused, and wait until the cases have told each other of it."""
+        """Make the manual's reads, send an act that may be refused, and wait until the cases have heard of it."""
+        for path_to_read in list_reads_before(path, fields):
+            self._send(login, "GET", path_to_read)
         request_name = self._name_request(login, "POST", path)
         response = self._send(login, "POST", path, key=request_name, json=fields)
         self._record(request_name, response)
