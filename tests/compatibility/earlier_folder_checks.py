@@ -3,14 +3,16 @@
 import time
 from collections import Counter
 from datetime import UTC, datetime
+from functools import partial
 
+import pytest
 from PIL import Image
 from sqlalchemy import select, text
 from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.tables.audit_log import EntryRow, NoticeRow
-from suyton.client import Suyton
+from suyton.client import Refused, Suyton
 from suyton.domain.features.history_import.model import PER_RECORD_TAGS
 from suyton.domain.waits.recorded_tasks import DEADLINE_MISSED_TAG, parse_tasks
 from tests.compatibility.answers.steps import CLERK, OFFICE, SECRETARY, SIGNER, UNITS_BY_BLOC
@@ -210,14 +212,15 @@ def assert_webhooks_have_no_gap(staff, events):
     assert first_place == expected_places[0], f"Event {first_place} was sent again."
 
 
-def assert_draft_read_before_the_upgrade_can_be_signed(staff):
-    """Sign without reading again, although the draft has a warning."""
+def assert_draft_read_before_the_upgrade_needs_one_new_read(staff):
+    """The release's briefing did not have the office's words."""
     signer = staff.player.site.get_or_sign_in_user(SIGNER)
-    path = f"/decisions/{DRAFT_READ_BY_SIGNER}/signature"
-    assert (
-        signer.post_act(path, idempotency_key="signed-after-the-upgrade", body={"secret": PASSWORD})["stage"]
-        == "signed"
-    )
+    path = f"/decisions/{DRAFT_READ_BY_SIGNER}"
+    sign = partial(signer.post_act, f"{path}/signature", idempotency_key="after-the-upgrade", body={"secret": PASSWORD})
+    with pytest.raises(Refused, match="case_changed"):
+        sign()
+    staff.player.fetch_json(SIGNER, f"{path}/briefing")
+    assert sign()["stage"] == "signed"
 
 
 def assert_only_unannounced_deadlines_are_announced(staff):
