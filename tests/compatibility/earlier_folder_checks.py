@@ -120,6 +120,7 @@ def enter_printed_draft(url, folder, decision_id, printed_on):
     photo = folder / "page.jpg"
     Image.new("RGB", (1240, 1754), "white").save(photo)
     with Suyton.by_password(url, "van-thu", PASSWORD) as clerk:
+        clerk.decisions.briefing(decision_id)
         receipt = clerk.decisions.issue_on_paper(
             decision_id, number=900, signed_on=printed_on, photos=[photo], print_version=1
         )
