@@ -578,7 +578,11 @@ async def test_without_a_print_a_change_during_the_review_is_shown_again(paper_o
     await do_act(paper_office.standing, f"{draft}/merits", {"merit": "Đã cứu cả bản"})
     again = await confirm(browser, reviewed)
     assert "Dự thảo vừa thay đổi" in read_page(again.text).words  # "The draft has just changed"
-    assert (await confirm(browser, again)).status_code == 303
+    refusal = await confirm(browser, again)
+    assert refusal.status_code == 409
+    assert "Mới có sau khi mở trang này" in refusal.text  # "New since you opened this page"
+    reviewed = await review(browser, draft, build_plain_pdf("printed elsewhere"), number="808")
+    assert (await confirm(browser, reviewed)).status_code == 303
 
 
 async def test_the_signer_confirms_an_annulment_from_her_home_page(paper_office, browser):
@@ -613,7 +617,8 @@ async def test_the_print_has_its_warnings_on_a_sheet_of_their_own_that_is_never_
     assert (await paper_office.enter(draft, **await paper_office.scan(remove_cover(printed)))).is_success
 
 
-async def test_a_warning_that_arose_after_the_print_is_read_before_the_entry(paper_office):
+async def test_a_warning_that_arose_after_the_print_is_read_before_the_entry(paper_office, monkeypatch):
+    monkeypatch.setattr(paper_office.clerk, "is_lazy", True)
     draft, (case_id,) = await paper_office.draft("Lường Văn Muộn")
     scan = await paper_office.scan(await paper_office.print_draft(draft))
     subject_id = (await paper_office.unit.read(f"/nominations/{case_id}"))["subject_id"]

@@ -64,7 +64,7 @@ def test_a_seal_in_its_own_box_follows_a_signature_in_the_prepared_field(kit, pl
 
 
 def test_a_seal_that_reaches_the_words_beside_its_place_is_refused(kit):
-    place = replace(PLACES[SEAL], left=PLACES[SEAL].left - 2)
+    place = replace(PLACES[SEAL], left=PLACES[SEAL].left - 14)  # the words end 12 mm before it
     sealed = sign_in_added_field(kit, kit.numbered, place)
     assert catch_refusal_code(lambda: check_seal(kit, kit.numbered, sealed)) == "signature_covers"
 
