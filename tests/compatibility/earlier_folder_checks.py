@@ -169,6 +169,8 @@ def assert_repeated_clearance_gets_its_first_receipt(staff):
 
 def assert_draft_in_review_can_be_issued(staff):
     path = f"/decisions/{DRAFT_IN_REVIEW}"
+    for login in (SECOND_REVIEWER, SIGNER, CLERK):
+        staff.player.fetch_json(login, f"{path}/briefing")
     staff.perform_act(SECOND_REVIEWER, f"{path}/clearances")
     staff.perform_act(SIGNER, f"{path}/signature", {"secret": PASSWORD})
     staff.perform_act(CLERK, f"{path}/issue", {"secret": PASSWORD})

@@ -190,6 +190,7 @@ def draft(officer: SiteUser, office: SiteUser, unit: str, signer: str) -> str:
         "dossier": [officer.upload_document(f"{kind}.txt", kind, kind) for kind in KINDS],
     }
     nomination = extract_case_id(officer.post_act("/nominations", f"{unit}:propose", proposal))
+    office.fetch_json(f"/nominations/{nomination}/eligibility")
     office.post_act(f"/nominations/{nomination}/appraisal", f"{unit}:appraise", {"remark": "Bench"})
     draft_body = {"award_id": MERIT, "title": f"Bench {unit}", "nomination_ids": [nomination], "signer_id": signer}
     return extract_case_id(office.post_act("/decisions", f"{unit}:draft", draft_body))

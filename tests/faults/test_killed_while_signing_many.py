@@ -25,6 +25,8 @@ def test_a_killed_api_leaves_a_batch_that_is_seen_to_be_interrupted_and_can_be_d
         office = service.get_or_sign_in_user(STANDING_OFFICER)
         signer = service.get_or_sign_in_user("chu-tich")
         drafts = [draft(service.get_or_sign_in_user(unit), office, unit, "chu-tich") for unit in UNITS]
+        for decision_id in drafts:
+            signer.fetch_json(f"/decisions/{decision_id}/briefing")
         body = {"act": "sign", "decision_ids": drafts, "secret": KEY_PASSWORD}
         batch = signer.post_act("/signing-batches", "first", body)
         wait_for_batch(signer, batch, "done")
