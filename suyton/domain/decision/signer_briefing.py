@@ -122,7 +122,7 @@ class VoteRange:
 class Briefing:
     recipient_briefings: tuple[RecipientBriefing, ...]
     earlier_drafts: Sequence[Decision] = ()
-    """Of a draft, those that came back and with which it is compared."""
+    """The returned or withdrawn drafts with which a new draft is compared."""
 
     @property
     def unusual_first(self) -> list[RecipientBriefing]:

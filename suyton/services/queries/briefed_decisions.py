@@ -101,7 +101,7 @@ class BriefedDecision:
         return Reading(self.decision.revision, frozenset(words), frozenset(self._map_texts_by_hash(wording, "vi")))
 
     def describe_unseen(self, shown: Reading, wording: Wording, language: Language) -> Iterator[str]:
-        """Say what a page that has shown this reading lacked."""
+        """Describe the words, warnings and remarks that are new since this reading."""
         if hash_decision_content(self.decision) not in shown.words:
             yield wording.format_message(language, "page.briefing.words_changed")
         if (office := self.office_words) and hash_text(repr(office)) not in shown.words:
