@@ -7,6 +7,7 @@ import sys
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from pathlib import Path
+from tempfile import TemporaryDirectory
 
 from temporalio.testing import WorkflowEnvironment
 
@@ -23,14 +24,16 @@ async def start_time_skipping_server() -> WorkflowEnvironment:
     )
 
 
-async def _start_dev_server(retries: int = 3) -> WorkflowEnvironment:
+async def _start_dev_server(folder: str, retries: int = 3) -> WorkflowEnvironment:
     """Start the server, and retry if it misses the SDK's fixed five seconds on a busy machine."""
     try:
         return await WorkflowEnvironment.start_local(
             dev_server_existing_path=str(find_or_download_temporal_cli()),
             data_converter=DATA_CONVERTER,
             dev_server_log_level="error",
+            dev_server_database_filename=f"{folder}/temporal-{retries}.db",
             dev_server_extra_args=[
+                *("--sqlite-pragma", "journal_mode=WAL", "--sqlite-pragma", "synchronous=OFF"),
                 *("--dynamic-config-value", "history.transferProcessorMaxPollRPS=2000"),
                 *("--dynamic-config-value", "limit.maxIDLength=255"),
             ],
@@ -38,11 +41,15 @@ async def _start_dev_server(retries: int = 3) -> WorkflowEnvironment:
     except RuntimeError as error:
         if not retries or "did not start within" not in str(error):
             raise
-    return await _start_dev_server(retries - 1)
+    return await _start_dev_server(folder, retries - 1)
 
 
 @asynccontextmanager
 async def running_dev_server() -> AsyncIterator[WorkflowEnvironment]:
-    """The real server, in memory, with real time; for a test that needs one of its own."""
-    async with await _start_dev_server() as environment:
-        yield environment
+    """The real server, with real time; for a test that needs one of its own.
+
+    Its database is a file, because one in memory can vanish when a call is cancelled (temporalio/temporal#8017).
+    """
+    with TemporaryDirectory() as folder:
+        async with await _start_dev_server(folder) as environment:
+            yield environment
