@@ -7,7 +7,7 @@ from fastapi import APIRouter, Depends, Query
 from pydantic import AwareDatetime, BeforeValidator
 
 from api.routes.paging import RequestedPage
-from api.routes.read_dependencies import CallerVisibility, narrow_to_case
+from api.routes.read_dependencies import AwardYearQuery, CallerVisibility, narrow_to_case
 from api.schemas import examples
 from api.schemas.responses import Listed
 from api.web.auth.authentication import SignedIn
@@ -50,6 +50,7 @@ def build_audit_filter(
     since: TimeInUrl | None = None,
     before: TimeInUrl | None = None,
     signer_id: str = "",
+    award_year: AwardYearQuery = None,
 ) -> HistoryFilter:
     filters = HistoryFilter(
         case_type=noun,
@@ -62,6 +63,7 @@ def build_audit_filter(
         since=since,
         before=before,
         signer_id=signer_id,
+        award_year=award_year or 0,
         visible_to=visibility,
     )
     return narrow_to_case(queries, filters, "chain", chain, nomination_id)
@@ -73,9 +75,12 @@ def search_audit_log(
 ) -> Listed[SealedEntry]:
     """Search the audit log: newest first, or in order for a single chain.
 
-    `account_id` finds the entries that a person made, or that a substitute made in their place. `signer_id` finds
-    one entry for each decision that a person signed, whoever entered the signature, and omits entries that were
-    corrected or annulled. In such an entry, `signature` names the signer.
+    `account_id` finds the entries that a person made, or that a substitute made in their place, and the decisions
+    that they signed and the council's counts that they chaired, whoever entered those. `since` and `before` then go
+    by the date of the paper. `signature` names a signer and who entered the signature, and `caused_by` a chair.
+
+    `signer_id` finds only one entry for each decision that a person signed, without those that were corrected or
+    annulled. `award_year` also gives the entries that belong to no case and are dated in that year.
     """
     return Listed.from_page(queries.list_audit_entries(filters, page.cursor, page.limit))
 

@@ -6,6 +6,7 @@ from decimal import Decimal
 from api.schemas.examples import ACCOUNT, AT, FLAG, NOMINATION
 from api.schemas.fields import build_from_attributes
 from api.schemas.nomination_summary import (
+    Approvals,
     AwaitedAction,
     HistoryStep,
     NominationOverview,
@@ -25,6 +26,7 @@ from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.state import DecisionKind
 from suyton.domain.endpoint_declaration import EXAMPLE_ID
 from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.nomination.summary import Approval
 from suyton.domain.roles_and_permissions import Role
 from suyton.services.queries.briefed_decisions import BriefingWarning
 
@@ -86,6 +88,16 @@ NOMINATION_SUMMARY = NominationSummary(
 )
 NOMINATION_OVERVIEW = build_from_attributes(
     NominationOverview, NOMINATION_SUMMARY, unit_id="ban-dan-toc", stage_since=AT, achievement=None
+)
+APPROVALS = build_from_attributes(
+    Approvals,
+    NOMINATION_SUMMARY,
+    unit_id="ban-dan-toc",
+    achievement=None,
+    stage=NominationStage.AWAITING_COUNCIL,
+    status="Awaiting the council",
+    appraisal=Approval("so-noi-vu", ACCOUNT.name, AT),
+    reviews=(),
 )
 DECISION_BRIEFING = DecisionBriefing(
     id="d-1",

@@ -22,7 +22,7 @@ from suyton.domain.event import EVENT_TYPES
 from suyton.domain.exception_kinds import CORRECTION, Departure, ExceptionKind
 from suyton.domain.task import Task
 from suyton.domain.undo_links import LinkedAct
-from suyton.domain.waits.recorded_tasks import RecordedTask
+from suyton.domain.waits.derivation import HeldTask
 
 
 class ExceptionSource(StrEnum):
@@ -128,8 +128,8 @@ class AuditException:
     ended_on: date | None = None
     """The day on which the overdue step was done; null while it is still overdue."""
     awaited: tuple[Task, ...] = ()
-    """The tasks that are still overdue."""
-    late_tasks: tuple[RecordedTask, ...] = ()
+    """The tasks that are still overdue, with who has them now."""
+    late_tasks: tuple[HeldTask, ...] = ()
     """The tasks that missed the deadline, with who had them then; empty if that was before 2.0.0."""
     allowance_size: int | None = None
     """The number of places in the exceeded allowance."""

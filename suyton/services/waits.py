@@ -1,16 +1,20 @@
 """Lists the waits that a reader may see, for the JSON API, the history pages and the export."""
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date, datetime
-from functools import cache
+from functools import cache, cached_property
+from typing import Any
 
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.history.wait_queries import WaitingCase
 from suyton.adapters.persistence.paging import Page
 from suyton.adapters.persistence.queries.visibility import Visibility
 from suyton.domain.audit import Cause, Entry
+from suyton.domain.case_references import parse_chain
 from suyton.domain.decision.state import Decision
+from suyton.domain.nomination.officer_assignment import build_casework_chain
 from suyton.domain.nomination.procedure import IN_ROUND_STAGES
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.roles_and_permissions import Role
@@ -18,9 +22,8 @@ from suyton.domain.round.state import BlocRound
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.sitting.state import Sitting
 from suyton.domain.task import TaskAct
-from suyton.domain.waits.derivation import Wait, WaitSource
-from suyton.domain.waits.officers import divide_among_officers
-from suyton.domain.waits.recorded_tasks import RecordedTask, may_see_task
+from suyton.domain.waits.derivation import HeldTask, Wait, WaitSource
+from suyton.domain.waits.recorded_tasks import RecordedTask, build_task_chain, may_see_task
 from suyton.domain.waits.related_cases import find_awaited_chain, group_by_awaited_chain, select_list_waits
 from suyton.ports import Rulebooks
 from suyton.services.visibility import may_read_unit_data
@@ -42,12 +45,20 @@ class WaitShown:
     """The role that held the task."""
     scope_id: str | None = None
     """The unit, bloc, body or province that held it; for a ballot, its round or sitting."""
+    leader_unit_id: str | None = None
+    """For a task of a bloc's leader, the unit that led."""
     account_id: str | None = None
     """The person who held it, such as the dossier's officer; null if it lay with everybody who has the role there."""
+    account_name: str | None = None
+    """That person's name."""
+    in_place_of: str | None = None
+    """The account of the absent officer for whom that person stood in."""
+    in_place_of_name: str | None = None
+    """That officer's name."""
     waits_for: str | None = None
     """The round, sitting or decision that had the nomination, as `type:id`. Its own waits say who held it there."""
     since: datetime
-    """When the task could first be done."""
+    """When the holder could first do the task. An appraisal begins on the day of receipt."""
     ended_at: datetime | None = None
     """Null while the wait goes on."""
     paper_date: date | None = None
@@ -56,7 +67,7 @@ class WaitShown:
     working_days: int
     """The working days after the day of `since`, up to and including the last day, or today."""
     late: bool | None = None
-    """Whether the deadline passed before the wait ended; null without one, or if an earlier holder had missed it."""
+    """Whether the deadline passed before the wait ended; null without one, or if another wait answers for it."""
     ended_with: str | None = None
     """The event type of the act that ended the wait. That may be another act than the task's, such as a return."""
     ended_by: str | None = None
@@ -64,6 +75,8 @@ class WaitShown:
     ended_by_name: str | None = None
     """That person's name; also null if the dossier was destroyed."""
     source: WaitSource
+    is_altered: bool = False
+    """Whether an audit entry of this wait no longer matches its hash."""
 
 
 @dataclass(frozen=True)
@@ -114,54 +127,77 @@ class WaitLists:
             related_waits += waits_by_chain[chain]
         return related_waits
 
-    def _name_officers(self, waits_by_case: _WaitsByCase, now: datetime) -> Iterator[tuple[WaitingCase, Wait]]:
-        """Yield each case's waits, oldest first. The central offices get them divided among the dossier's officers."""
-        central_chains = [
-            case.chain
-            for case in waits_by_case
-            if case.unit_id and self.visibility.can_read_whole_province(case.province_id)
-        ]
-        casework_entries_by_chain = self.database.waits.map_casework_entries(central_chains, now)
+    def _divide_among_holders(self, waits_by_case: _WaitsByCase, now: datetime) -> Iterator[tuple[WaitingCase, Wait]]:
+        """Yield each case's waits, oldest first. Only the central offices learn which officer had a dossier."""
+        all_waits = (wait for waits in waits_by_case.values() for wait in waits)
+        handovers = self.database.waits.read_handovers(all_waits, self._list_central_chains(waits_by_case), now)
         for case, waits in waits_by_case.items():
             parts: list[Wait] = []
             for wait in waits:
-                parts += divide_among_officers(wait, casework_entries_by_chain.get(wait.start.chain, ()))
+                parts += handovers.divide(wait, now)
             for part in sorted(parts, key=lambda part: part.since):
                 yield case, part
 
+    def _list_central_chains(self, cases: Iterable[WaitingCase]) -> list[str]:
+        return [
+            case.chain for case in cases if case.unit_id and self.visibility.can_read_whole_province(case.province_id)
+        ]
+
+    def _map_altered_times(self, waits: Iterable[Wait]) -> Mapping[str, list[datetime]]:
+        """Map the cases of these waits to the times of their altered entries, also on their task and officer chains."""
+        cases_by_chain: dict[str, str] = {}
+        for chain in {wait.start.chain for wait in waits}:
+            casework_chain = build_casework_chain(parse_chain(chain).id)
+            cases_by_chain |= dict.fromkeys((chain, build_task_chain(chain), casework_chain), chain)
+
+        times_by_case = defaultdict(list)
+        for entry in self.database.case_queries.list_altered_entries(cases_by_chain):
+            times_by_case[cases_by_chain[entry.chain]].append(entry.at)
+        return times_by_case
+
     def _show_waits(self, waits_by_case: _WaitsByCase, now: datetime) -> tuple[WaitShown, ...]:
-        cases_and_waits = list(self._name_officers(waits_by_case, now))
+        cases_and_waits = list(self._divide_among_holders(waits_by_case, now))
         causes = self.database.waits.find_causes_of_ends((wait for _, wait in cases_and_waits), self.visibility)
+        altered_times = self._map_altered_times(wait for _, wait in cases_and_waits)
         get_rulebook = cache(self._get_newest_rulebook)
 
         shown_waits = []
         for case, wait in cases_and_waits:
-            if (wait.ready_at and now < wait.ready_at) or (wait.task and not self._may_know(case, wait.task)):
+            if (wait.start.at < wait.since and now < wait.since) or (wait.task and not self._may_know(case, wait.task)):
                 continue
             ender_id, ender_name = self._name_ender(case, wait.end, causes)
-            task = wait.task
             shown_waits.append(
                 WaitShown(
                     case=wait.start.chain,
                     stage=wait.stage,
-                    act=task.act if task else None,
-                    role=task.role if task else None,
-                    scope_id=task.scope_id if task else None,
-                    account_id=task.account_id if task else None,
+                    **self._name_holder(wait.task) if wait.task else {},
                     waits_for=self._find_visible_awaited_chain(case, wait),
                     since=wait.since,
                     ended_at=wait.end.at if wait.end else None,
                     paper_date=wait.paper_date if self._may_know_paper(case, wait) else None,
                     due_at=wait.due_at,
                     working_days=wait.count_working_days(now, get_rulebook(case.province_id)),
-                    late=None if wait.inherits_delay else wait.is_late(now),
+                    late=wait.is_late(now),
                     ended_with=wait.end.tag if wait.end else None,
                     ended_by=ender_id or None,
                     ended_by_name=ender_name or None,
                     source=wait.source,
+                    is_altered=any(map(wait.includes, altered_times[wait.start.chain])),
                 )
             )
         return tuple(shown_waits)
+
+    @cached_property
+    def _names_by_account_id(self) -> dict[str, str]:
+        return self.database.accounts.list_names_by_id()
+
+    def _name_holder(self, task: HeldTask) -> dict[str, Any]:
+        """Return the fields of `WaitShown` that say who held a task."""
+        holder_fields = {name: value for name, value in vars(task).items() if name != "due_at"}
+        if task.account_id:
+            holder_fields["account_name"] = self._names_by_account_id.get(task.account_id)
+            holder_fields["in_place_of_name"] = self._names_by_account_id.get(task.in_place_of or "")
+        return holder_fields
 
     def _get_newest_rulebook(self, province_id: str) -> Rulebook:
         """Return the rulebook whose calendar all cases of the province follow."""

@@ -54,7 +54,7 @@ class TimedOffice(Registrar):
             "Tặng Bằng khen",
             self.now,
             recipients=build_recipients([case]),
-            signer_name="Lê Thị Hạnh",
+            signer_name=self.actor("pho-chu-tich").name,
         )
         if reviewer:
             list_reviewing_bodies(self.database, "van-phong")

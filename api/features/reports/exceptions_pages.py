@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
-from datetime import datetime, timedelta
+from datetime import date, datetime, timedelta
 from functools import partial
 
 from fastapi import APIRouter
@@ -13,7 +13,9 @@ from api.pages.base.context import PageContext
 from api.pages.base.dependencies import SignedIn
 from api.pages.base.exports import FileKind, export_rows_as_file, format_export_time
 from api.pages.base.form_parsing import parse_year
+from api.pages.base.wait_rows import format_holder
 from api.pages.history.filters import parse_filter_period
+from api.schemas.fields import FIRST_YEAR
 from api.web.route_classes import SnapshotRoute
 from suyton.adapters.features.reports.exceptions_store import ExceptionFilter, ExceptionPeriod, YearExceptions
 from suyton.adapters.persistence.paging import iterate_pages
@@ -22,7 +24,8 @@ from suyton.domain.audit import SealedEntry
 from suyton.domain.audit_exceptions import AuditException, ExceptionSource
 from suyton.domain.exception_kinds import ExceptionKind
 from suyton.domain.task import Task
-from suyton.domain.waits.recorded_tasks import RecordedTask, parse_tasks, serialize_tasks
+from suyton.domain.waits.derivation import HeldTask
+from suyton.domain.waits.recorded_tasks import parse_tasks, serialize_tasks
 from suyton.domain.working_days import start_of_day
 from suyton.services.features.reports.exceptions import find_procedure_departures
 
@@ -62,7 +65,7 @@ def show_exceptions(ctx: SignedIn, cursor: str = "") -> Response:
     return ctx.render_page(
         "features/reports/exceptions.html",
         filters=filters,
-        year=filters.year if filters.period is ExceptionPeriod.AWARD_YEAR else None,
+        year=filters.award_year,
         kind=kind,
         years=sorted({filters.year, *range(ctx.today.year - EARLIER_YEARS_OFFERED, ctx.today.year + 1)}),
         date_range=date_range,
@@ -84,7 +87,12 @@ def _parse_filter(ctx: PageContext) -> ExceptionFilter:
     year = parse_year(ctx.query_params.get("year", ""))
     period = ExceptionPeriod.AWARD_YEAR if year else ExceptionPeriod.LAST_TWELVE_MONTHS
     since, before = parse_filter_period(ctx.query_params)
-    time_range = (since, before or start_of_day(ctx.today + timedelta(days=1))) if since and not year else None
+    time_range = None
+    if since or before:
+        time_range = (
+            since or start_of_day(date(FIRST_YEAR, 1, 1)),
+            before or start_of_day(ctx.today + timedelta(days=1)),
+        )
     unit_id = ctx.query_params.get("unit_id", "")
     return ExceptionFilter(
         year=year or ctx.today.year,
@@ -147,7 +155,7 @@ def _build_rows(ctx: PageContext, exceptions: Sequence[AuditException]) -> list[
 
 def _format_title(titles: CaseTitles, exception: AuditException) -> str:
     title = titles.format_case_title(exception.chain)
-    has_plain_title = exception.chain.startswith(("subject:", "history_import:"))
+    has_plain_title = exception.chain.startswith("history_import:")
     return f"{title}: {exception.name}" if has_plain_title and exception.name not in title else title
 
 
@@ -196,18 +204,18 @@ def _describe_missed_deadline(ctx: PageContext, exception: AuditException) -> It
     else:
         yield ctx.say("page.exceptions.still_overdue")
 
-    open_tasks = parse_tasks(serialize_tasks(exception.awaited))
-    ended_tasks = [task for task in exception.late_tasks if task not in open_tasks]
-    yield from _describe_holders(ctx, "page.exceptions.was_awaited", ended_tasks)
-    yield from _describe_holders(ctx, "page.exceptions.awaited", exception.awaited)
+    yield from _describe_holders(ctx, "page.exceptions.was_awaited", exception.late_tasks)
+    late_holders = set(map(_identify_holder, exception.late_tasks))
+    new_tasks = [task for task in exception.awaited if _identify_holder(task) not in late_holders]
+    held_tasks = [HeldTask(**vars(task)) for task in parse_tasks(serialize_tasks(new_tasks))]
+    yield from _describe_holders(ctx, "page.exceptions.awaited", held_tasks)
 
 
-def _describe_holders(ctx: PageContext, message_key: str, tasks: Sequence[Task | RecordedTask]) -> Iterator[str]:
+def _identify_holder(task: Task | HeldTask) -> tuple[str, str, str]:
+    return task.role, task.scope_id, task.account_id or ""
+
+
+def _describe_holders(ctx: PageContext, message_key: str, tasks: Sequence[HeldTask]) -> Iterator[str]:
     for act in dict.fromkeys(task.act for task in tasks):
-        parties = dict.fromkeys(
-            ctx.name_lookup.names_by_account_id.get(task.account_id or "")
-            or ctx.name_lookup.get_role_scope_name(task.role, task.scope_id)
-            for task in tasks
-            if task.act == act
-        )
-        yield ctx.say(message_key, who=", ".join(parties), task=ctx.get_task_label(act))
+        holders = dict.fromkeys(format_holder(ctx, task) for task in tasks if task.act == act)
+        yield ctx.say(message_key, who="; ".join(holders), task=ctx.get_task_label(act))

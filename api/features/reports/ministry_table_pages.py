@@ -8,7 +8,6 @@ from starlette.responses import Response
 
 from api.pages.base.context import PageContext
 from api.pages.base.dependencies import SignedIn
-from api.pages.base.form_parsing import parse_year
 from api.pages.base.nomination_filter_parsing import YearlyTableCell
 from api.pages.movements import list_movements_launched_in
 from api.web.files import XLSX_MEDIA_TYPE, build_file_response, build_paper_or_page_response
@@ -80,7 +79,7 @@ def _compute_yearly_table(ctx: PageContext, code: str) -> FilledTable:
     if table is None or province is None:
         raise Unknown(noun="yearly_table", id=code)
 
-    year = parse_year(ctx.query_params.get("year", "")) or ctx.year
+    year = ctx.requested_year
     if table.is_about_movements:
         return FilledTable(
             province, table, year, Counter(map(classify_movement, list_movements_launched_in(ctx, year)))

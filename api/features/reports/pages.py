@@ -135,9 +135,9 @@ def _count_imported_awards(ctx: PageContext, default_year: int) -> dict[str, int
 
 
 @router.get("/statistics/timeliness")
-def show_timeliness_report(ctx: SignedIn, year: str = "") -> Response:
+def show_timeliness_report(ctx: SignedIn) -> Response:
     timeliness = ctx.queries_as_of_day.measure_timeliness(
-        parse_year(year) or ctx.year, ctx.visibility, ctx.container.rulebooks.of
+        ctx.requested_year, ctx.visibility, ctx.container.rulebooks.of, ctx.now
     )
     return ctx.render_page(
         "features/reports/timeliness.html",

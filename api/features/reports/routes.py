@@ -5,7 +5,8 @@ from datetime import UTC, datetime
 from fastapi import APIRouter
 
 from api.features.reports.schemas import STATISTICS
-from api.routes.read_dependencies import AsOf, CallerProvince, CallerVisibility, YearOrDefault
+from api.routes.read_dependencies import AsOf, AwardYear, CallerProvince, CallerVisibility, YearOrDefault
+from api.web.auth.authentication import SignedIn
 from api.web.container import AppContainer, CaseQueriesDep, RulebooksDep
 from api.web.openapi_responses import describe
 from api.web.route_classes import JsonRoute
@@ -28,7 +29,7 @@ def get_statistics(
     province_id: CallerProvince,
     rulebooks: RulebooksDep,
     queries: CaseQueriesDep,
-    year: int = 0,
+    year: AwardYear,
     bloc_id: str = "",
     unit_id: str = "",
     award_id: str = "",
@@ -55,10 +56,14 @@ _EXAMPLE_TIMELINESS = Timeliness(
 
 @router.get("/timeliness", name="timeliness", summary="From deed to award", responses=describe(_EXAMPLE_TIMELINESS))
 def get_timeliness_report(
-    year: YearOrDefault, visibility: CallerVisibility, queries: CaseQueriesDep, rulebooks: RulebooksDep
+    year: YearOrDefault,
+    caller: SignedIn,
+    visibility: CallerVisibility,
+    queries: CaseQueriesDep,
+    rulebooks: RulebooksDep,
 ) -> Timeliness:
-    """Compare the year's latest 100 awards per type with their time limits; list the longest-waiting cases."""
-    return queries.measure_timeliness(year, visibility, rulebooks.of)
+    """Compare the year's latest 100 awards per type with their time limits, and count all missed deadlines."""
+    return queries.measure_timeliness(year, visibility, rulebooks.of, caller.at)
 
 
 _COUNTED = ExemplarCounts(2026, 6, 19, 11)

@@ -1,7 +1,7 @@
 """The part of the page context that reads cases as the user may see them, today or on a past day."""
 
 from collections.abc import Collection, Iterable, Mapping
-from datetime import date
+from datetime import date, datetime
 from functools import cached_property, partial
 from heapq import merge
 
@@ -23,7 +23,14 @@ from suyton.domain.roles_and_permissions import Role
 from suyton.domain.round.state import BlocRound, mark_ended_members, with_member_names
 from suyton.domain.sitting.state import Sitting
 from suyton.domain.task import Task
-from suyton.domain.waits.recorded_tasks import DEADLINE_MISSED_TAG, build_task_chain, get_case_chain
+from suyton.domain.waits import paper_dates
+from suyton.domain.waits.recorded_tasks import (
+    DEADLINE_MISSED_TAG,
+    TASKS_FACT,
+    build_task_chain,
+    get_case_chain,
+    parse_tasks,
+)
 from suyton.services.nominee_move_warnings import MoveWarnings
 from suyton.services.papers.dependencies import Reader
 from suyton.services.queries.act_warnings import ActWarnings
@@ -184,14 +191,25 @@ class CaseContext(RequestContext):
             return ""
         return build_case_url(get_case_chain(chain))
 
-    def add_missed_deadlines(self, entries: Iterable[SealedEntry], chain: str) -> list[SealedEntry]:
-        """Merge into a case's history the missed deadlines of its task chain that the user may read."""
+    def add_missed_deadlines(
+        self, entries: Iterable[SealedEntry], chain: str, met_deadlines: Collection[datetime]
+    ) -> list[SealedEntry]:
+        """Merge into a case's history its missed deadlines, except those that a paper has since shown to be met."""
         before = self.as_of_time if self.past_day else None
         filters = HistoryFilter(
             chain=build_task_chain(chain), tag=DEADLINE_MISSED_TAG, before=before, visible_to=self.visibility
         )
-        missed_deadlines = iterate_all_items(partial(self.container.case_queries.list_audit_entries, filters))
+        missed_deadlines = []
+        for sealed_entry in iterate_all_items(partial(self.container.case_queries.list_audit_entries, filters)):
+            tasks = parse_tasks(sealed_entry.entry.facts.get(TASKS_FACT, "[]"))
+            if not any(task.due_at in met_deadlines for task in tasks):
+                missed_deadlines.append(sealed_entry)
         return list(merge(missed_deadlines, entries, key=lambda sealed_entry: sealed_entry.entry.at))
+
+    find_paper_date = staticmethod(paper_dates.find_paper_date)
+
+    def load_case_titles(self, chains: Iterable[str]) -> CaseTitles:
+        return CaseTitles(self, self.visibility, chains)
 
     def map_facts_to_case_titles(self, entries: Iterable[SealedEntry]) -> Mapping[tuple[str, str], str]:
         chains_by_fact = {}

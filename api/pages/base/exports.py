@@ -1,7 +1,7 @@
 """Export of lists as Excel or CSV files."""
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from datetime import datetime
+from datetime import date, datetime
 from functools import partial
 from itertools import islice
 from tempfile import TemporaryFile
@@ -27,6 +27,10 @@ _MEDIA_TYPES = {"xlsx": XLSX_MEDIA_TYPE, "csv": "text/csv; charset=utf-8"}
 def format_export_time(ctx: PageContext, at: datetime, kind: FileKind) -> Value:
     """Give a workbook a real datetime, so that it can be sorted and filtered."""
     return at.astimezone(HANOI).replace(tzinfo=None, microsecond=0) if kind == "xlsx" else ctx.format_time(at)
+
+
+def format_export_day(ctx: PageContext, day: date | None, kind: FileKind) -> Value:
+    return day if day is None or kind == "xlsx" else ctx.format_day(day)
 
 
 def _truncate_export(ctx: PageContext, rows: Iterable[Sequence[Value]]) -> Iterator[Sequence[Value]]:

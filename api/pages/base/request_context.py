@@ -12,6 +12,7 @@ from api.pages.base.form_parsing import (
     MAX_STORED_URL_CHARS,
     Form,
     RedisplayedForm,
+    parse_year,
 )
 from api.pages.base.formatting import PageFormatter
 from api.pages.base.nomination_filter_parsing import parse_nomination_filter
@@ -79,6 +80,10 @@ class RequestContext(PageFormatter):
         return get_year_under_review(self.rules_in_force, self.today)
 
     @property
+    def requested_year(self) -> int:
+        return parse_year(self.query_params.get("year", "")) or self.year
+
+    @property
     def paper_numbering_year(self) -> int:
         return self.today.year
 
@@ -117,8 +122,15 @@ class RequestContext(PageFormatter):
 
     @property
     def query_params(self) -> QueryParams:
-        """The query of the request; for a form that is shown again, also that of its page."""
+        """The query of the request; for a form that is shown again, also that of its page.
+
+        On pages, `year` is the award year, so they accept the API's `award_year` for it.
+        """
         own_params = self.request.query_params
+        if "award_year" in own_params:
+            own_params = QueryParams(
+                [(name.replace("award_year", "year"), value) for name, value in own_params.multi_items()]
+            )
         if not (self.redisplayed_form and (page_query := self.submitted_form.page_url.partition("?")[2])):
             return own_params
         page_params = [(name, value) for name, value in QueryParams(page_query).multi_items() if name not in own_params]

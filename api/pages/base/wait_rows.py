@@ -13,6 +13,7 @@ from suyton.domain.nomination.state import Nomination
 from suyton.domain.round.state import BlocRound
 from suyton.domain.sitting.state import Sitting
 from suyton.domain.task import TaskAct
+from suyton.domain.waits.derivation import HeldTask
 from suyton.services.waits import WaitLists, WaitShown
 
 _ACTS_AND_TAGS = frozenset(
@@ -74,10 +75,25 @@ def _name_step(ctx: PageContext, wait: WaitShown) -> str:
 
 
 def _name_holder(ctx: PageContext, wait: WaitShown) -> str:
-    if wait.role is None or wait.scope_id is None:
+    if wait.act is None or wait.role is None or wait.scope_id is None:
         return ""
     if wait.act is TaskAct.CAST:
         return ctx.get_label("wait_voters", parse_chain(get_ballot_owner_chain(wait.case)).type)
-    if wait.account_id:
-        return ctx.format_name_and_role(wait.account_id, wait.role)
-    return ctx.format_role_and_scope(Office(wait.role, wait.scope_id))
+    return format_holder(
+        ctx, HeldTask(wait.act, wait.role, wait.scope_id, wait.account_id, None, wait.in_place_of, wait.leader_unit_id)
+    )
+
+
+def format_holder(ctx: PageContext, task: HeldTask) -> str:
+    """Name the person who held a task, or else the role and its unit or body."""
+    names = ctx.name_lookup
+    if task.account_id:
+        parts = [ctx.format_name_and_role(task.account_id, task.role)]
+    else:
+        parts = [ctx.format_role_and_scope(Office(task.role, task.scope_id))]
+
+    if task.in_place_of:
+        parts.append(ctx.say("page.in_place_of", name=names.names_by_account_id[task.in_place_of]))
+    if task.leader_unit_id:
+        parts.insert(0, names.get_unit_name(task.leader_unit_id))
+    return ", ".join(parts)

@@ -25,6 +25,8 @@ class ActionPerformer:
     on_behalf_of: str = ""
     result_tag: str = ""
     """Set instead of a person for the result of a bloc or council, which nobody decides alone."""
+    has_only_entered: bool = False
+    """Whether the search names this person, who entered the signature of another."""
 
 
 @dataclass(frozen=True)
@@ -68,8 +70,8 @@ def summarise_who_acted(ctx: PageContext, params: QueryParams) -> HistorySummary
 def _identify_performer(ctx: PageContext, action: str, audit_entry: SealedEntry) -> ActionPerformer:
     """Return who did the action in this audit entry.
 
-    If a clerk entered a signature from paper, that is the signer when `action` is signing or approval, else the
-    clerk.
+    If a clerk entered a signature from paper, that is the signer when `action` is signing or approval, unless the
+    search names the clerk.
     """
     entry = audit_entry.entry
     causing_act = audit_entry.caused_by
@@ -81,6 +83,10 @@ def _identify_performer(ctx: PageContext, action: str, audit_entry: SealedEntry)
     if signature and not causing_act and action not in {*SIGNING_ACTIONS, "approved"}:
         scope_name = ctx.name_lookup.get_role_scope_name(entry.role, entry.scope_id)
         return ActionPerformer(entry.account_id, ", ".join((entry.account_name, *delegation)), scope_name)
+    params = ctx.query_params
+    names_author = params.get("account_id") == entry.account_id or params.get("person") == entry.account_name
+    if signature and signature.entered_by and names_author and signature.account_id != entry.account_id:
+        return ActionPerformer(entry.account_id, entry.account_name, has_only_entered=True)
     if signature:
         chairman_name = ctx.name_lookup.names_by_account_id.get(signature.on_behalf_of, "")
         return ActionPerformer(signature.account_id, signature.name, chairman_name)

@@ -32,6 +32,7 @@ _ADMINISTRATOR_OR_SERVICE = (Role.ADMINISTRATOR, Role.PROCESS)
 """PROCESS assigns an identity provider's roles, and acts for ``suyton access`` and ``suyton restore``."""
 _ABSENCE_ENTERING_ROLES = (Role.ADMINISTRATOR, *STAND_IN_ROLES)
 ABSENCE_TAG = "account:absence:entered"
+ABSENCE_ENDED_TAG = "account:absence:ended"
 DISMISSED_TAG = "administrator:account:closed"
 LEAVING_PLANNED_TAG = "administrator:account:leaving_planned"
 REOPENED_TAG = "administrator:account:reopened"
@@ -77,7 +78,7 @@ PROCEDURE: Procedure[PersonAct, PersonStage] = Procedure(
         ),
         define_transition(
             PersonAct.COME_BACK, at={PersonStage.AT_WORK}, by=_ABSENCE_ENTERING_ROLES,
-            tag="account:absence:ended", departure=USUAL,
+            tag=ABSENCE_ENDED_TAG, departure=USUAL,
         ),
         define_transition(
             PersonAct.DISMISS, at={PersonStage.AT_WORK}, to=PersonStage.GONE, by=_ADMINISTRATOR_OR_SERVICE,

@@ -14,6 +14,7 @@ from suyton.domain.rules.award_rules import Measure, Station, is_subject_within_
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.working_days import start_of_day, to_local_date
 
+DAY_OF_RECEIPT_FACT = "day_of_receipt"
 LIMIT_FROM_FACT = "limit_from"
 """In every entry of a day of receipt, except those of version 1.1.0."""
 _PROPOSAL_TAGS = list_audit_tags(NominationAct.PROPOSE)

@@ -80,10 +80,23 @@ class PassWithUnprovenConditions:
 
 
 @dataclass(frozen=True)
-class PassedAppraisal:
-    passed_by: str
-    """The appraiser's name."""
+class Approval:
+    """Who passed an appraisal or cleared a draft, and when."""
+
+    account_id: str
+    """Their account."""
+    name: str
+    """Their name."""
     at: datetime
+    """When they did it."""
+    in_place_of: str | None = None
+    """The account of the absent officer for whom they stood in."""
+    in_place_of_name: str | None = None
+    """That officer's name."""
+    body_name: str | None = None
+    """For a review, the body for which they cleared the draft."""
+    is_altered: bool = False
+    """For an appraisal, whether its audit entry no longer matches its hash."""
 
 
 @dataclass(frozen=True)
@@ -113,6 +126,7 @@ class AwardGrant:
     later_decisions: tuple[LaterDecision, ...] = ()
     signed_at: datetime | None = None
     """The time of a digital signature. A paper has only its date."""
+    signer_id: str | None = None
 
 
 @dataclass(frozen=True)
@@ -135,10 +149,12 @@ class CaseSummary:
     needs_vote: bool = True
     unmet_findings: tuple[Finding, ...] = ()
     """What speaks against the award today although the case has passed its appraisal."""
-    appraisal: PassedAppraisal | None = None
+    appraisal: Approval | None = None
     is_draft_in_review: bool = False
     review: DraftReview = field(default_factory=DraftReview)
     """The review of its decision. Only for the central offices."""
+    reviews: tuple[Approval, ...] = ()
+    """The clearances of that review."""
 
 
 def map_ballot_ids(voting_body: BlocRound | Sitting) -> dict[str, str]:

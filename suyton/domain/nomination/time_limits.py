@@ -2,7 +2,7 @@
 
 A limit runs from the receipt of a complete dossier. It stops while the dossier is returned and
 restarts when it is resubmitted (our reading of every limit's wording). A hold pauses it, and it
-resumes with the working days that were left.
+resumes with the working days that were left. A limit that has run out stays overdue.
 """
 
 from dataclasses import dataclass, replace
@@ -64,8 +64,8 @@ def _was_held_at(nomination: Nomination, at: datetime) -> bool:
 
 
 def pause_clock(clock: Clock, at: datetime, rulebook: Rulebook) -> Clock:
-    """Pause a clock, saving the working days that are left. One that is not running is unchanged."""
-    if clock.due_at is None:
+    """Pause a clock, saving the working days that are left. One that is not running, or has run out, is unchanged."""
+    if clock.due_at is None or clock.due_at < at:
         return clock
     return Clock(due_at=None, because=clock.because, left=count_working_days(at, clock.due_at, rulebook))
 
@@ -87,14 +87,17 @@ def _find_stage_limit(stage: NominationStage, rulebook: Rulebook) -> Limit | Non
     return rulebook.limit(_OPTIONAL_LIMITS_BY_STAGE.get(stage, ""))
 
 
-def find_max_time_at_stage(stage: NominationStage, rulebook: Rulebook, signing_restart_count: int = 0) -> Limit | None:
+def find_max_time_at_stage(
+    stage: NominationStage, rulebook: Rulebook, signing_restart_count: int = 0, *, is_on_paper: bool = False
+) -> Limit | None:
     """Return the time limit of a stage, including those that a decision's clock enforces.
 
-    ``signing_restart_count`` is how often the review of the draft starts the signing limit anew.
+    ``signing_restart_count`` is how often the review of the draft starts the signing limit anew. A decision on
+    paper is entered and issued in one act, so it has no time for the issue.
     """
     if stage is NominationStage.IN_SIGNING:  # until it is issued
         signing_limit = rulebook.signing_limit_working_days
-        issue_limit = find_time_limit("issue", rulebook)
+        issue_limit = None if is_on_paper else find_time_limit("issue", rulebook)
         signing_days = signing_limit.value * (1 + signing_restart_count)
         return replace(signing_limit, value=signing_days + (issue_limit.value if issue_limit else 0))
     return _find_stage_limit(stage, rulebook)

@@ -1,13 +1,15 @@
 """Derive from a case's audit entries what it waited for, for how long, and whether that was late.
 
 A wait runs from the entry that first names a task and its deadline to the first entry that does not. Holds, returns,
-undos and extensions need no code here, because each changes the task or its deadline.
+undos and extensions need no code here, because each changes the task or its deadline. Only a day of receipt corrects
+a wait instead of ending it.
 """
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence, Set
 from dataclasses import dataclass, replace
 from datetime import UTC, date, datetime, time
 from enum import StrEnum
+from itertools import product
 from typing import NamedTuple
 
 from suyton.domain.audit import Entry
@@ -16,6 +18,11 @@ from suyton.domain.case_references import get_ballot_owner_chain
 from suyton.domain.decision.procedure import STAGES_BEFORE_ISSUE
 from suyton.domain.nomination.history.entry_causes import find_causing_chain_id
 from suyton.domain.nomination.procedure import CLOSED_STAGES, NominationStage
+from suyton.domain.nomination.receipt_date import (
+    DAY_OF_RECEIPT_FACT,
+    find_last_receipt_entry,
+    list_entries_since_proposal,
+)
 from suyton.domain.roles_and_permissions import Role
 from suyton.domain.round.procedure import RoundStage
 from suyton.domain.rules.rulebook import Rulebook
@@ -23,7 +30,7 @@ from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.task import TaskAct
 from suyton.domain.waits.paper_dates import map_paper_dates
 from suyton.domain.waits.recorded_tasks import AWAITS_FACT, RecordedTask, parse_tasks
-from suyton.domain.working_days import HANOI, count_working_days, end_of_day, to_local_date
+from suyton.domain.working_days import HANOI, count_working_days, end_of_day, start_of_day, to_local_date
 
 DeadlinesByDay = Mapping[date, datetime | None]
 """A case's earliest deadline at the end of each day on which it changed."""
@@ -50,10 +57,20 @@ class WaitSource(StrEnum):
 
 
 @dataclass(frozen=True)
+class HeldTask(RecordedTask):
+    """A task with whoever held it, after any change of officer, absence, merger or change of a bloc's leader."""
+
+    in_place_of: str | None = None
+    """The account of the absent officer for whom `account_id` stood in."""
+    leader_unit_id: str | None = None
+    """For a task of a bloc's leader, the unit that led."""
+
+
+@dataclass(frozen=True)
 class Wait:
     """A time during which a case waited for one task, with one deadline."""
 
-    task: RecordedTask | None
+    task: HeldTask | None
     """None if a nomination waited for its round, sitting or decision, or if the task was not recorded."""
     due_at: datetime | None
     source: WaitSource
@@ -63,14 +80,14 @@ class Wait:
     """The date of a signed paper, entered at the wait's end or later, which shows that the case had moved on."""
     list_chain: str | None = None
     """The round, sitting or decision whose act brought the nomination to its stage."""
-    ready_at: datetime | None = None
-    """When the task became possible, or its officer got the dossier, if that was after `start`."""
+    held_from: datetime | None = None
+    """When the dossier was received, the task became possible, or its holder got it, if that was not at `start`."""
     inherits_delay: bool = False
-    """Whether the holder took the task over after somebody else had missed its deadline."""
+    """Whether missing this deadline is counted for another wait: an earlier holder's, or the signer's."""
 
     @property
     def since(self) -> datetime:
-        return max(self.start.at, self.ready_at or self.start.at)
+        return self.held_from or self.start.at
 
     @property
     def stage(self) -> str:
@@ -81,17 +98,21 @@ class Wait:
         return self.task is not None and _is_side_task(self.task)
 
     def is_late(self, now: datetime) -> bool | None:
-        """Return whether the deadline passed during this wait; None without a known deadline."""
+        """Return whether the deadline passed during this wait; None without a known deadline, or if it is another's."""
         if self.due_at is None:
             return None
         if self.start.case_type == "ballot":  # the deadline itself ends a vote
             return False
-        return is_after_deadline(self.due_at, self.end.at if self.end else now, self.paper_date)
+        is_late = is_after_deadline(self.due_at, self.end.at if self.end else now, self.paper_date)
+        return None if is_late and self.inherits_delay else is_late
 
     def count_working_days(self, now: datetime, rulebook: Rulebook) -> int:
         ended_at = self.end.at if self.end else now
         done_at = end_of_day(self.paper_date) if self.paper_date else ended_at
         return count_working_days(self.since, done_at, rulebook)
+
+    def includes(self, at: datetime) -> bool:
+        return at == self.start.at or self.since <= at <= (self.end.at if self.end else at)
 
     def overlaps(self, other: "Wait") -> bool:
         has_begun = other.end is None or self.start.at <= other.end.at
@@ -108,7 +129,7 @@ def is_after_deadline(due_at: datetime, at: datetime, paper_date: date | None) -
 class _Awaited(NamedTuple):
     """What tells a wait from the case's other waits."""
 
-    task: RecordedTask | None
+    task: HeldTask | None
     due_at: datetime | None
     source: WaitSource
     stage: str | None = None
@@ -132,6 +153,8 @@ def list_waits(entries: Sequence[Entry], deadlines_by_day: DeadlinesByDay) -> li
         if entry.stage_to != entry.stage_from:
             list_chain = find_causing_chain_id(entry) or None
         paper_date = _take_earliest_paper_date(entry, later_paper_dates)
+        if DAY_OF_RECEIPT_FACT in entry.facts:
+            _correct_deadline(waits, open_positions, awaited_after)
 
         for awaited in _list_ended(open_positions.keys(), awaited_after):
             position = open_positions.pop(awaited)
@@ -141,7 +164,36 @@ def list_waits(entries: Sequence[Entry], deadlines_by_day: DeadlinesByDay) -> li
                 open_positions[awaited] = len(waits)
                 wait = Wait(awaited.task, awaited.due_at, awaited.source, entry, list_chain=list_chain)
                 waits.append(replace(wait, inherits_delay=True) if _inherits_delay(wait, waits) else wait)
+    _start_on_day_of_receipt(waits, entries)
     return list(_start_when_ready(waits))
+
+
+def _correct_deadline(
+    waits: list[Wait], open_positions: dict[_Awaited, int], awaited_after: Sequence[_Awaited]
+) -> None:
+    """Give the open wait the deadline that follows from a day of receipt."""
+    for before, after in product(
+        open_positions.keys() - set(awaited_after), set(awaited_after) - open_positions.keys()
+    ):
+        if before.act is after.act and before in open_positions:
+            position = open_positions[after] = open_positions.pop(before)
+            waits[position] = replace(waits[position], task=after.task, due_at=after.due_at, source=after.source)
+
+
+def _start_on_day_of_receipt(waits: list[Wait], entries: Sequence[Entry]) -> None:
+    """Start the first appraisal on the day of receipt that was entered last."""
+    receipt_entry = find_last_receipt_entry(entries)
+    if receipt_entry is None or DAY_OF_RECEIPT_FACT not in receipt_entry.facts:  # or the dossier was destroyed
+        return
+    received_on = date.fromisoformat(receipt_entry.facts[DAY_OF_RECEIPT_FACT])
+    received_at = start_of_day(received_on).astimezone(UTC)
+    proposed_at = list_entries_since_proposal(entries)[0].at
+
+    for position, wait in enumerate(waits):
+        if wait.stage == NominationStage.IN_APPRAISAL and proposed_at <= wait.start.at and not wait.is_side_task:
+            if received_on != to_local_date(wait.start.at):
+                waits[position] = replace(wait, held_from=min(received_at, wait.end.at) if wait.end else received_at)
+            return
 
 
 def _list_ended(awaited_before: Set[_Awaited], awaited_after: Sequence[_Awaited]) -> Set[_Awaited]:
@@ -166,7 +218,7 @@ def _end_wait(wait: Wait, entry: Entry, awaited_after: Iterable[_Awaited], paper
         is_entered_later = wait.source is WaitSource.ENTRY and paper_date and paper_date < to_local_date(entry.at)
         return replace(wait, end=entry, paper_date=paper_date if is_entered_later else None)
 
-    # A deadline that had passed when it was set, and was then replaced, was a slip, such as a wrong day of receipt.
+    # A deadline that had passed when it was set, and was then replaced, was a slip, such as a wrong date of a sitting.
     due_at = wait.due_at
     if due_at and due_at < wait.start.at:
         goes_on = any(awaited.task == replace(wait.task, due_at=awaited.due_at) for awaited in awaited_after)
@@ -175,18 +227,13 @@ def _end_wait(wait: Wait, entry: Entry, awaited_after: Iterable[_Awaited], paper
 
 
 def _inherits_delay(wait: Wait, earlier_waits: Sequence[Wait]) -> bool:
-    if wait.task is None or wait.due_at is None or wait.start.at <= wait.due_at:
+    """Return whether an earlier wait has missed this deadline, or it is the signer's, on whom the clerk depends."""
+    if wait.task is None or wait.due_at is None:
         return False
-    late_holders = set()
-    for earlier in earlier_waits:
-        has_same_deadline = earlier.due_at == wait.due_at and earlier.start is not wait.start
-        if earlier.task and has_same_deadline and earlier.is_late(wait.start.at) and not earlier.inherits_delay:
-            late_holders.add(_identify_holder(earlier.task))
-    return bool(late_holders) and _identify_holder(wait.task) not in late_holders
-
-
-def _identify_holder(task: RecordedTask) -> tuple[Role, str, str | None]:
-    return task.role, task.scope_id, task.account_id
+    return wait.task.act is TaskAct.ISSUE_ON_PAPER or any(
+        earlier.task and earlier.end and earlier.due_at == wait.due_at and earlier.is_late(wait.start.at)
+        for earlier in earlier_waits
+    )
 
 
 def _start_when_ready(waits: Sequence[Wait]) -> Iterator[Wait]:
@@ -196,7 +243,7 @@ def _start_when_ready(waits: Sequence[Wait]) -> Iterator[Wait]:
         if ready_at is None:
             yield wait
         elif wait.end is None or ready_at <= wait.end.at:
-            yield replace(wait, ready_at=ready_at)
+            yield replace(wait, held_from=max(wait.start.at, ready_at))
 
 
 def _find_ready_time(wait: Wait, waits: Iterable[Wait]) -> datetime | None:
@@ -237,7 +284,7 @@ def _list_changes(entries: Sequence[Entry], deadlines_by_day: DeadlinesByDay) ->
 def _read_recorded_tasks(entry: Entry) -> list[_Awaited]:
     # Nobody waits for a unit that is invited to propose.
     tasks = [task for task in parse_tasks(entry.facts[AWAITS_FACT]) if task.act is not TaskAct.PROPOSE]
-    awaited = [_Awaited(task, task.due_at, WaitSource.ENTRY) for task in tasks]
+    awaited = [_Awaited(HeldTask(**vars(task)), task.due_at, WaitSource.ENTRY) for task in tasks]
 
     is_open_nomination = entry.chain.startswith("nomination:") and entry.stage_to not in CLOSED_STAGES
     if is_open_nomination and all(map(_is_side_task, tasks)):
@@ -276,5 +323,6 @@ def _build_ballot_wait(entries: Sequence[Entry]) -> Wait:
 
     task = None
     if voting_tasks := parse_tasks(opening.facts.get(AWAITS_FACT, "[]")):
-        task = replace(voting_tasks[0], scope_id=get_ballot_owner_chain(opening.chain), account_id=None, due_at=due_at)
+        owner_chain = get_ballot_owner_chain(opening.chain)
+        task = HeldTask(TaskAct.CAST, voting_tasks[0].role, owner_chain, account_id=None, due_at=due_at)
     return Wait(task, due_at, WaitSource.ENTRY, opening, closing)

@@ -3,7 +3,7 @@
 from collections.abc import Iterable
 from datetime import date, datetime
 
-from suyton.domain.audit import Entry
+from suyton.domain.audit import Entry, SealedEntry
 from suyton.domain.ballot.paper_count import PAPER_COUNT_FACT
 from suyton.domain.decision.recorded_signatures import PAPER_ENTRY_TAGS
 from suyton.domain.nomination.procedure import NominationAct, list_audit_tags
@@ -32,6 +32,13 @@ def map_paper_dates(entries: Iterable[Entry]) -> dict[str, date]:
             del dates_by_key[vote_entry.key]
             vote_entry = None
     return dates_by_key
+
+
+def find_paper_date(sealed_entry: SealedEntry) -> date | None:
+    """Return the day of the signature or vote on paper that an entry records, or follows from."""
+    if held_at := sealed_entry.entry.facts.get(PAPER_COUNT_FACT):
+        return to_local_date(datetime.fromisoformat(held_at))
+    return sealed_entry.signature.dated_on if sealed_entry.signature else None
 
 
 def _read_vote_date(entry: Entry) -> date | None:

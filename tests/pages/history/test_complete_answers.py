@@ -124,6 +124,23 @@ async def test_the_api_marks_an_altered_entry_also_if_the_reader_gets_only_its_o
     assert {step["step"].split(":")[1] for step in steps if step["is_altered"]} == {"decision"}
 
 
+async def test_the_check_of_the_log_names_the_altered_case(visitor, registrar):
+    alter_entries(registrar, "decision:d-0")
+    registrar.database.verifications.verify("night")
+    await sign_in(visitor, "kiem-toan")
+    for url in ("/history?ask=altered", "/condition"):
+        assert "Quyết định 01/QĐ-UBND" in (await open_page(visitor, url)).words
+
+
+async def test_a_case_file_has_the_entries_of_the_dossiers_officers(visitor, registrar):
+    case = registrar.database.case_queries.get_nomination(f"2023.vhxh.so-van-hoa.{MERIT}")
+    officer = registrar.actor("so-noi-vu")
+    registrar.database.casework.set_officer(case, officer, "", registrar.build_act(officer))
+    await sign_in(visitor, "kiem-toan")
+    with ZipFile(BytesIO((await visitor.get(f"/api/v1/nominations/{case.id}/case-file")).content)) as archive:
+        assert any(b"standing:casework:assigned" in archive.read(name) for name in archive.namelist())
+
+
 async def test_a_case_files_history_names_both_people_and_marks_an_altered_entry(visitor, registrar, substitute_act):
     alter_entries(registrar, substitute_act.chain)
     await sign_in(visitor, "kiem-toan")

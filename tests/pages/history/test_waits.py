@@ -12,7 +12,7 @@ from io import BytesIO, StringIO
 import pytest
 from openpyxl import load_workbook
 
-from api.pages.history.wait_export import EXPORT_COLUMNS
+from api.pages.history.year_exports import WAIT_COLUMNS
 from suyton.domain.decision.draft_review import DraftReview, ReviewStep
 from suyton.domain.decision.requests import IssueOnPaper
 from suyton.domain.nomination.procedure import NominationAct
@@ -242,7 +242,11 @@ async def test_the_export_runs_no_statement_per_case(registrar, reader, monkeypa
 
 
 def test_the_export_has_a_column_for_each_field_of_the_api():
-    assert {field.name for field in fields(WaitShown)} <= set(EXPORT_COLUMNS)
+    assert {field.name for field in fields(WaitShown)} <= {
+        *WAIT_COLUMNS,
+        "account_name",
+        "in_place_of_name",
+    }  # both are in "holder"
 
 
 async def test_the_export_has_the_apis_waits_with_names_beside_ids(registrar, reader):
@@ -270,7 +274,7 @@ async def test_a_long_export_continues_in_further_files_without_losing_a_row(rea
     url = "/waits.csv?year=2023"
     all_rows = read_csv(await reader.get(url))
     monkeypatch.setattr("api.pages.base.exports.MAX_EXPORT_ROWS", 30)
-    monkeypatch.setattr("api.pages.history.wait_export.CASES_PER_BATCH", 1)
+    monkeypatch.setattr("api.pages.history.year_exports.CASES_PER_BATCH", 1)
 
     files = [read_csv(await reader.get(url))]
     while files[-1][-1]["Case"].startswith("The list continues"):

@@ -1,7 +1,7 @@
 """The waits of cases that were late or may become so, cached because each page of exceptions needs a year's."""
 
 from collections.abc import Iterable
-from datetime import date, datetime
+from datetime import datetime
 from operator import attrgetter
 from typing import NamedTuple
 
@@ -11,7 +11,8 @@ from sqlalchemy.orm import Session
 from suyton.adapters.persistence.history.wait_reading import read_waits
 from suyton.adapters.persistence.tables.audit_log import ChainRow
 from suyton.domain.waits.derivation import Wait
-from suyton.domain.waits.recorded_tasks import TASK_CHAIN_PREFIX, RecordedTask
+from suyton.domain.waits.recorded_tasks import TASK_CHAIN_PREFIX
+from suyton.domain.working_days import end_of_day
 
 _MAX_CACHED_CASES = 100_000
 
@@ -21,10 +22,8 @@ class LateWait(NamedTuple):
 
     due_at: datetime
     stage: str
-    late_task: RecordedTask | None
-    """None if it was not recorded, or if its holder took it over after the deadline."""
     ended_at: datetime | None
-    paper_date: date | None = None
+    """For a paper that was entered later, the end of its day."""
 
 
 _late_waits_by_hashes: dict[tuple[str, str | None], list[LateWait]] = {}
@@ -58,9 +57,9 @@ def _select_late_waits(waits: Iterable[Wait]) -> list[LateWait]:
     ended_waits = []
     open_waits = []
     for wait in waits:
-        late_task = None if wait.inherits_delay else wait.task
         if wait.due_at and wait.end is None:
-            open_waits.append(LateWait(wait.due_at, wait.stage, late_task, ended_at=None))
-        elif wait.due_at and wait.end and wait.is_late(wait.end.at):
-            ended_waits.append(LateWait(wait.due_at, wait.stage, late_task, wait.end.at, wait.paper_date))
+            open_waits.append(LateWait(wait.due_at, wait.stage, ended_at=None))
+        elif wait.due_at and wait.end and wait.is_late(wait.end.at) is not False:
+            ended_at = min(wait.end.at, end_of_day(wait.paper_date)) if wait.paper_date else wait.end.at
+            ended_waits.append(LateWait(wait.due_at, wait.stage, ended_at))
     return [*sorted(ended_waits, key=attrgetter("ended_at")), *open_waits]

@@ -1,7 +1,7 @@
 """Finds late dossiers and missed deadlines, past and present, from what the cases recorded at the time."""
 
-from collections.abc import Callable, Iterator
-from dataclasses import dataclass
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 from typing import Any
 
@@ -9,6 +9,8 @@ from sqlalchemy import ColumnElement, CompoundSelect, Text, func, literal, or_, 
 from sqlalchemy.orm import Session, aliased
 
 from suyton.adapters.features.reports.late_waits import LateWait, read_late_waits
+from suyton.adapters.persistence.history.handover_reading import read_handovers
+from suyton.adapters.persistence.history.wait_reading import read_waits
 from suyton.adapters.persistence.queries.tasks import IS_INVITATION, TASK_COLUMNS, build_task
 from suyton.adapters.persistence.tables.audit_log import EntryRow, TaskRow
 from suyton.adapters.persistence.tables.cases import (
@@ -18,8 +20,10 @@ from suyton.adapters.persistence.tables.cases import (
     RoundRow,
 )
 from suyton.domain.audit_exceptions import AuditException, ExceptionSource
+from suyton.domain.case_references import parse_chain
 from suyton.domain.exception_kinds import ExceptionKind
-from suyton.domain.task import Task
+from suyton.domain.task import Task, TaskAct
+from suyton.domain.waits.derivation import CASE_TYPES_WITH_WAITS, HeldTask
 from suyton.domain.waits.recorded_tasks import DEADLINE_MISSED_TAG, TASK_CHAIN_PREFIX
 from suyton.domain.working_days import to_local_date
 
@@ -84,18 +88,46 @@ def find_missed_deadlines(session: Session, scope: SearchScope) -> Iterator[Audi
         wait = waits[-1] if waits else None
         ended_on = None
         if wait and wait.ended_at and wait.ended_at <= scope.now and not open_tasks:
-            ended_on = wait.paper_date or to_local_date(wait.ended_at)
+            ended_on = to_local_date(wait.ended_at)
         yield AuditException(
             ExceptionKind.LATE,
             ExceptionSource.MISSED_DEADLINE,
             due_at,
             chain,
             due_at=due_at,
-            stage=wait.stage if wait else "",
+            stage=waits[0].stage if waits else "",
             ended_on=ended_on,
             awaited=tuple(open_tasks),
-            late_tasks=tuple(dict.fromkeys(wait.late_task for wait in waits if wait.late_task)),
         )
+
+
+def add_holders(session: Session, exceptions: Sequence[AuditException], now: datetime) -> list[AuditException]:
+    """Name in each missed deadline who missed it, and who has its open tasks now, as the waits do."""
+    chains = {exception.chain for exception in exceptions if exception.source is ExceptionSource.MISSED_DEADLINE}
+    if not chains:
+        return list(exceptions)
+    waits_by_chain = read_waits(
+        session, (chain for chain in chains if parse_chain(chain).type in CASE_TYPES_WITH_WAITS)
+    )
+    all_waits = (wait for waits in waits_by_chain.values() for wait in waits)
+    handovers = read_handovers(session, all_waits, (chain for chain in chains if chain.startswith("nomination:")), now)
+
+    def pass_on(task: Task) -> Task:
+        held_task = HeldTask(TaskAct(task.act), task.role, task.scope_id, task.account_id or None, task.until)
+        holder = handovers.find_holder(task.subject, held_task, now) or held_task
+        return replace(task, scope_id=holder.scope_id, account_id=holder.account_id or "")
+
+    def name_holders(exception: AuditException) -> AuditException:
+        late_tasks = []
+        for wait in waits_by_chain.get(exception.chain, ()):
+            if wait.due_at == exception.due_at:
+                late_tasks += [part.task for part in handovers.divide(wait, now) if part.task and part.is_late(now)]
+        return replace(exception, late_tasks=tuple(late_tasks), awaited=tuple(map(pass_on, exception.awaited)))
+
+    return [
+        name_holders(exception) if exception.source is ExceptionSource.MISSED_DEADLINE else exception
+        for exception in exceptions
+    ]
 
 
 def _map_late_waits(

@@ -23,7 +23,9 @@ from suyton.adapters.persistence.queries.visibility import Visibility
 from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow, SittingRow
 from suyton.adapters.persistence.transactions import Transactions
-from suyton.domain.audit import Entry, SealedEntry, matches_own_hash
+from suyton.domain.accounts.procedure import ABSENCE_ENDED_TAG, ABSENCE_TAG
+from suyton.domain.accounts.state import account_chain_id
+from suyton.domain.audit import Cause, Entry, SealedEntry, matches_own_hash
 from suyton.domain.case_references import parse_chain
 from suyton.domain.decision.recorded_signatures import SIGNATURE_TAGS, read_recorded_signature
 from suyton.domain.decision.redaction import redact_decision_entry
@@ -33,6 +35,7 @@ from suyton.domain.nomination.history.entry_causes import (
     find_causing_chain_id,
     find_causing_signature,
     find_who_caused_audit_entry,
+    name_chair,
 )
 from suyton.domain.nomination.redaction import (
     redact_entry_for_other_units,
@@ -41,9 +44,12 @@ from suyton.domain.nomination.redaction import (
 )
 from suyton.domain.record.discipline_read_detection import entry_reveals_discipline
 from suyton.domain.record.record import FactKind
+from suyton.domain.roles_and_permissions import OPERATOR_ROLES
 from suyton.domain.units.organisation import Seat
 from suyton.domain.waits.recorded_tasks import RecordedTask, get_case_chain, may_see_task
 from suyton.domain.waits.redaction import remove_hidden_tasks
+
+_CHAIRED_OR_SIGNED = frozenset({*COUNCIL_COUNT_TAGS, *SIGNATURE_TAGS})
 
 
 @dataclass(frozen=True)
@@ -80,7 +86,9 @@ def _build_entries_for_reader(
     """Convert rows to entries redacted for the reader, adding causes and signers with a single extra query."""
     entries = _redact_entries_for_reader(session, visibility, tuple(rows))
     source_chains = {chain for sealed_entry in entries if (chain := find_causing_chain_id(sealed_entry.entry))}
-    source_chains |= {sealed_entry.entry.chain for sealed_entry in entries if sealed_entry.entry.tag in SIGNATURE_TAGS}
+    source_chains |= {
+        sealed_entry.entry.chain for sealed_entry in entries if sealed_entry.entry.tag in _CHAIRED_OR_SIGNED
+    }
     if not source_chains:
         return entries
 
@@ -109,6 +117,8 @@ def _build_entries_for_reader(
         if entry.tag in SIGNATURE_TAGS:
             signature = read_recorded_signature(entry, entries_by_chain[entry.chain], signer_ids_by_chain[entry.chain])
             return replace(sealed_entry, signature=signature)
+        if entry.tag in COUNCIL_COUNT_TAGS and (chair_seat := chairs_by_chain.get(entry.chain)):
+            return replace(sealed_entry, caused_by=name_chair(Cause(entry.chain, entry.tag), chair_seat))
         if not causing_chain:
             return sealed_entry
         return replace(
@@ -142,6 +152,8 @@ def _redact_entries_for_reader(
             is_visible = build_task_visibility(visibility, row.chain, row.unit_id, other_province_chains)
             sealed_entry = remove_hidden_tasks(sealed_entry, is_visible)
 
+        if row.tag in {ABSENCE_TAG, ABSENCE_ENDED_TAG} and not _may_read_absence_reason(visibility, row):
+            return replace(sealed_entry, entry=replace(sealed_entry.entry, reason="", salt=""), is_outline=True)
         if row.chain in other_province_chains:
             return redact_decision_entry(sealed_entry)
         is_provincial_reader = visibility.reads_everything or visibility.is_provincial_staff
@@ -156,6 +168,14 @@ def _redact_entries_for_reader(
         return sealed_entry if visibility.is_provincial_staff else remove_hold_cause_from_entry(sealed_entry)
 
     return tuple(map(redact_entry, rows))
+
+
+def _may_read_absence_reason(visibility: Visibility, row: EntryRow) -> bool:
+    """Return whether the reader is the absent person, an administrator or an auditor. The reason may be an illness."""
+    if visibility.reader is None:
+        return True
+    actor, at = visibility.reader
+    return row.chain == account_chain_id(actor.account_id) or any(actor.scopes(role, at) for role in OPERATOR_ROLES)
 
 
 def build_task_visibility(

@@ -7,6 +7,7 @@ from sqlalchemy.orm import aliased
 
 from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.persistence.tables.cases import DecisionRow
+from suyton.domain.ballot.paper_count import PAPER_COUNT_FACT
 from suyton.domain.decision.recorded_signatures import (
     OFFICE_ENTRY_TAGS,
     PAPER_ENTRY_TAGS,
@@ -42,15 +43,18 @@ def build_current_signature_filter() -> ColumnElement[bool]:
     return and_(EntryRow.tag.in_(SIGNATURE_TAGS), ~superseding_entries.exists())
 
 
-def build_signing_period_filter(since: datetime | None, before: datetime | None) -> list[ColumnElement[bool]]:
-    """Build SQL conditions for signatures in a period; one on paper counts on its date, not when entered."""
-    is_on_paper = EntryRow.tag.in_(PAPER_ENTRY_TAGS)
-    dated_on = _FACTS["dated_on"].as_string()
+def build_paper_period_filter(since: datetime | None, before: datetime | None) -> list[ColumnElement[bool]]:
+    """Build SQL conditions for the acts of a period. A signature or vote on paper counts on its date."""
+    paper_date = func.coalesce(
+        case((EntryRow.tag.in_(PAPER_ENTRY_TAGS), _FACTS["dated_on"].as_string())),
+        _FACTS["decided_on"].as_string(),
+        func.substr(_FACTS[PAPER_COUNT_FACT].as_string(), 1, len("yyyy-mm-dd")),
+    )
     conditions = []
     if since is not None:
         first_day = to_local_date(since).isoformat()
-        conditions += [EntryRow.at >= since, or_(~is_on_paper, dated_on >= first_day)]
+        conditions += [EntryRow.at >= since, func.coalesce(paper_date, first_day) >= first_day]
     if before is not None:
         day_after_period = to_local_date(before).isoformat()
-        conditions.append(or_(EntryRow.at < before, and_(is_on_paper, dated_on < day_after_period)))
+        conditions.append(or_(EntryRow.at < before, paper_date < day_after_period))
     return conditions

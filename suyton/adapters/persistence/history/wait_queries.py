@@ -5,29 +5,26 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
 
-from sqlalchemy import ColumnElement, Select, exists, func, literal, select
+from sqlalchemy import Select, literal, select
 from sqlalchemy.orm import Session
 
-from suyton.adapters.persistence.decisions.queries import build_decision_year_condition
+from suyton.adapters.persistence.history.award_years import match_award_year
 from suyton.adapters.persistence.history.entry_reader import open_entry_reader
-from suyton.adapters.persistence.history.wait_reading import read_wait_entries, read_waits
-from suyton.adapters.persistence.mapping import from_row
+from suyton.adapters.persistence.history.handover_reading import read_handovers
+from suyton.adapters.persistence.history.wait_reading import read_waits
 from suyton.adapters.persistence.paging import Page, SortColumn, decode_cursor, encode_cursor
 from suyton.adapters.persistence.queries.visibility import Visibility, build_visibility_conditions
 from suyton.adapters.persistence.tables.audit_log import EntryRow, match_chains_and_tags
 from suyton.adapters.persistence.tables.ballots import BallotRow
 from suyton.adapters.persistence.tables.cases import CaseRow, DecisionRow, NominationRow, RoundRow, SittingRow
-from suyton.adapters.persistence.tables.organisation import AppointmentRow
 from suyton.adapters.persistence.transactions import Queries
-from suyton.domain.audit import Cause, Entry
+from suyton.domain.audit import Cause
 from suyton.domain.case_references import parse_chain
 from suyton.domain.errors import CursorInvalid
 from suyton.domain.nomination.history.entry_causes import CAUSING_TAGS
-from suyton.domain.nomination.officer_assignment import build_casework_chain
 from suyton.domain.nomination.state import Nomination
-from suyton.domain.roles_and_permissions import Appointment, Role
 from suyton.domain.waits.derivation import Wait
-from suyton.domain.waits.officers import add_departures
+from suyton.domain.waits.handovers import Handovers
 
 _TABLES_BY_CASE_TYPE: dict[str, type[CaseRow]] = {
     "nomination": NominationRow,
@@ -80,18 +77,9 @@ class WaitQueries(Queries):
             waits_by_chain[owner_chain] += waits_by_chain.pop(ballot_chain)
         return waits_by_chain
 
-    def map_casework_entries(self, chains: Iterable[str], until: datetime) -> dict[str, list[Entry]]:
-        """Map these nominations to the entries that gave their dossiers to an officer, or to nobody."""
-        chains_by_casework_chain = {build_casework_chain(parse_chain(chain).id): chain for chain in chains}
-        if not chains_by_casework_chain:
-            return {}
+    def read_handovers(self, waits: Iterable[Wait], officer_chains: Iterable[str], now: datetime) -> Handovers:
         with self._transactions.open_read_session() as session:
-            entries_by_chain = read_wait_entries(session, list(chains_by_casework_chain), until)
-            appointments_by_officer_id = _map_appointments(session, entries_by_chain.values())
-        return {
-            chains_by_casework_chain[chain]: list(add_departures(entries, appointments_by_officer_id, until))
-            for chain, entries in entries_by_chain.items()
-        }
+            return read_handovers(session, waits, officer_chains, now)
 
     def find_causes_of_ends(self, waits: Iterable[Wait], visibility: Visibility) -> dict[tuple[str, str], Cause]:
         """Map the chain and key of each automatic entry that ended one of these waits to the act behind it."""
@@ -128,36 +116,10 @@ def _select_cases(case_type: str, year: int | None, visibility: Visibility, afte
 
     query = select(chain, province_id, *nomination_columns).where(table.id > after_id).order_by(table.id)
     if year:
-        query = query.where(_match_award_year(table, year))
+        query = query.where(match_award_year(table, year))
     if table is DecisionRow and not visibility.reads_everything:  # others read only the issued paper
         return query.where(DecisionRow.province_id.in_(visibility.province_ids))
     return query.where(*build_visibility_conditions(visibility, table))
-
-
-def _match_award_year(table: type[CaseRow], year: int) -> ColumnElement[bool]:
-    if table is DecisionRow:
-        return build_decision_year_condition(year)
-    if table is not SittingRow:
-        return NominationRow.year == year if table is NominationRow else RoundRow.year == year
-
-    # A cancelled sitting has lost its nominations, and an emptied one its agenda too. An id begins with its year.
-    has_nomination = exists().where(NominationRow.sitting_id == SittingRow.id, NominationRow.year == year)
-    first_item_id = SittingRow.state["agenda", 0, "nomination_id"].as_string()
-    meets_at = SittingRow.state["meets_at"].as_string()
-    return has_nomination | func.coalesce(first_item_id, meets_at).startswith(str(year))
-
-
-def _map_appointments(session: Session, casework_histories: Iterable[list[Entry]]) -> dict[str, list[Appointment]]:
-    """Map the officers who had these dossiers to their appointments in a standing body."""
-    appointments_by_officer_id: dict[str, list[Appointment]] = {}
-    for entries in casework_histories:
-        appointments_by_officer_id |= {entry.facts["officer"]: [] for entry in entries if "officer" in entry.facts}
-
-    if appointments_by_officer_id:
-        query = select(AppointmentRow).filter_by(role=Role.STANDING_OFFICER)
-        for row in session.scalars(query.where(AppointmentRow.account_id.in_(appointments_by_officer_id))):
-            appointments_by_officer_id[row.account_id].append(from_row(row, Appointment))
-    return appointments_by_officer_id
 
 
 def _map_ballot_owners(session: Session, chains: Collection[str]) -> dict[str, str]:

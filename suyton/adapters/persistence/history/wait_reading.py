@@ -46,6 +46,9 @@ def read_waits(session: Session, chains: Iterable[str], until: datetime | None =
 
 def read_wait_entries(session: Session, chains: Sequence[str], until: datetime | None) -> dict[str, list[Entry]]:
     """Read each case's entries and the changes of its tasks in order, without reasons and attachments."""
+    if not chains:
+        return {}
+
     row = EntryRow
     query = select(
         *(row.chain, row.key, row.tag, row.at, row.account_id, row.account_name),

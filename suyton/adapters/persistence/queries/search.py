@@ -1,7 +1,7 @@
 """One search over everything that has a page: units, blocs, people, cases and decisions."""
 
 import re
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -22,6 +22,7 @@ from suyton.adapters.persistence.queries.visibility import (
 from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.persistence.tables.cases import CaseRow, DecisionRow, NominationRow, RoundRow, SittingRow
 from suyton.adapters.persistence.tables.organisation import AccountRow, BlocRow
+from suyton.adapters.persistence.tables.records import SubjectRow
 from suyton.adapters.persistence.transactions import Queries
 from suyton.domain.decision.procedure import RENUMBERED
 from suyton.domain.decision.recorded_signatures import PAPER_ENTRY_TAGS
@@ -111,6 +112,16 @@ class Search(Queries):
             rows = session.execute(query.distinct().limit(MAX_NAMES)).all()
         names_by_old_spelling = {old_name: name for name, old_name in rows if old_name}
         return names_by_old_spelling | {name: name for name, _ in rows}
+
+    def find_account_name(self, account_id: str) -> str | None:
+        return self._find_first_value(select(AccountRow.name).filter_by(id=account_id))
+
+    def find_record_names(self, ids: Collection[str], visibility: Visibility) -> dict[str, str]:
+        """Map these records to their names, without those that the reader may not read."""
+        query = select(SubjectRow.id, SubjectRow.name).where(SubjectRow.id.in_(ids))
+        if visibility.record_unit_ids is not None:
+            query = query.where(SubjectRow.unit_id.in_(visibility.record_unit_ids))
+        return dict(self._list_rows(query)) if ids else {}
 
     def find_case_titles_and_facts(self, chains: Iterable[str], visibility: Visibility) -> Mapping[str, SearchResult]:
         """Look up nominations, sittings and decisions by ``type:id``, one query per type; omit invisible ones."""

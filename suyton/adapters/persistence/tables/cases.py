@@ -279,6 +279,7 @@ class SittingRow(CaseRow):
     meets_at: Mapped[datetime]
     convened_at: Mapped[datetime]
     """When the sitting was first recorded; it never changes, so lists can be paged by it."""
+    chair_id: Mapped[str | None]
     state: Mapped[Sitting] = deferred_json_column(Sitting)
 
     def list_searchable_texts(self, state: Sitting) -> tuple[str, ...]:

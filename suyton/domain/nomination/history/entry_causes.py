@@ -104,12 +104,7 @@ def find_who_caused_audit_entry(
         cause = replace(cause, yes=int(yes_votes), of=int(member_count))
 
     if causing_entry.role == Role.PROCESS:
-        cause = replace(cause, role=Role.COUNCIL_MEMBER.value)
-        return (
-            replace(cause, name=chair_seat.name, account_id=chair_seat.account_id, capacity=chair_seat.post)
-            if chair_seat
-            else cause
-        )
+        return name_chair(cause, chair_seat) if chair_seat else replace(cause, role=Role.COUNCIL_MEMBER.value)
 
     if causing_entry.tag in OFFICE_ENTRY_TAGS:
         latest_entry = find_last_signature_correction(causing_entry, list_entries)
@@ -133,3 +128,8 @@ def find_who_caused_audit_entry(
         on_behalf_of=causing_entry.on_behalf_of,
         in_place_of=causing_entry.author.in_place_of,
     )
+
+
+def name_chair(count: Cause, chair_seat: Seat) -> Cause:
+    role = Role.COUNCIL_MEMBER.value
+    return replace(count, name=chair_seat.name, account_id=chair_seat.account_id, role=role, capacity=chair_seat.post)

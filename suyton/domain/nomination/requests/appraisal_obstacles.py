@@ -321,7 +321,7 @@ class SetDayOfReceipt(OnNomination):
         after = receipt_date.with_rulebook(case, self.rules, ground_id) if self.rules else case
         after = receipt_date.with_day_of_receipt(after, self.received_on, self.rules or rulebook)
 
-        details = {"day_of_receipt": self.received_on.isoformat()}
+        details = {receipt_date.DAY_OF_RECEIPT_FACT: self.received_on.isoformat()}
         if case.received_at:
             details["day_of_receipt_before"] = to_local_date(case.received_at).isoformat()
         if after.pack_sha256 != case.pack_sha256:

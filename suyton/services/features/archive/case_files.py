@@ -13,6 +13,7 @@ from suyton.domain.ballot.ballot import BallotStage
 from suyton.domain.ballot.paper_count import list_confirmed_counts
 from suyton.domain.decision.state import Decision, DecisionKind
 from suyton.domain.documents import MEDIA_TYPES, DocumentKind, DocumentReference, make_safe_file_name
+from suyton.domain.nomination.officer_assignment import build_casework_chain
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.round.state import BlocRound
 from suyton.domain.rules.award_rules import Station
@@ -65,7 +66,7 @@ def _check_may_download(reader: Reader, case: Nomination | Decision) -> None:
 def build_case_file(
     database: Database, sources: PaperSources, reader: Reader, case: Nomination | Decision, minutes: NamedFiles = ()
 ) -> BinaryIO:
-    """Build the ZIP, with the case's ballots and later decisions; raise ApiFault without a signed log."""
+    """Build the ZIP, with the case's ballots, officers and later decisions; raise ApiFault without a signed log."""
     if isinstance(case, Decision):
         change_chains = [change.chain for change in sources.case_queries.list_issued_changes([case.id])]
         return _pack_case_zip(database, sources, reader, case, extra_chains=change_chains)
@@ -78,7 +79,8 @@ def build_case_file(
         if any(recipient.nomination_id == case.id for recipient in changing_decision.current_recipients):
             decision_chains.append(changing_decision.chain)
 
-    return _pack_case_zip(database, sources, reader, case, ballot_ids, decision_chains, minutes)
+    extra_chains = [*decision_chains, build_casework_chain(case.id)]
+    return _pack_case_zip(database, sources, reader, case, ballot_ids, extra_chains, minutes)
 
 
 def _list_counted_ballot_ids(sources: PaperSources, nomination: Nomination) -> list[str]:

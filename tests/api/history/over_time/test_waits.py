@@ -5,17 +5,16 @@ Saturday 10 January was a working day.
 """
 
 from dataclasses import replace
-from datetime import date, datetime, timedelta
+from datetime import date, timedelta
 
 import pytest
 
 from suyton.adapters.persistence.cases import writer
 from suyton.domain.ballot.paper_count import PaperVotes
-from suyton.domain.decision.requests import AnnulEntry, ClearDraft, CorrectEntry, IssueOnPaper, Reassign, SendBack
+from suyton.domain.decision.requests import AnnulEntry, ClearDraft, CorrectEntry, Reassign, SendBack
 from suyton.domain.nomination import requests
 from suyton.domain.nomination.incidents.holds import HoldCause, HoldConclusion
 from suyton.domain.nomination.procedure import NominationAct
-from suyton.domain.nomination.receipt_date import Beginning
 from suyton.domain.nomination.transitions import apply_nomination_act
 from suyton.domain.roles_and_permissions import SYSTEM_ACTOR, Appointment, Role
 from suyton.domain.round.requests import ExtendScoring
@@ -23,66 +22,22 @@ from suyton.domain.rules.award_rules import Station
 from suyton.domain.sitting.requests import EnterPaperCount, Postpone
 from tests.api.callers import read_problem, sign_in_client
 from tests.api.history.feed import read_whole_feed
+from tests.api.history.over_time.helpers import (
+    APPRAISAL_DUE_AT,
+    REVIEWER,
+    SIGNATURE_DUE_AT,
+    convene_for_nine_o_clock,
+    enter_day_of_receipt,
+    enter_paper,
+    pick,
+    read_lateness,
+)
 from tests.factories.populated import AWARDED, populate
 from tests.factories.registrar import FILE
 from tests.pages.signing_in import open_as
-from tests.support.in_process import build_app, open_http_client
-from tests.support.timed_office import OFFICE, UNIT, YEAR, TimedOffice, build_time
+from tests.support.timed_office import OFFICE, UNIT, YEAR, build_time
 
 pytestmark = pytest.mark.slow
-
-APPRAISAL_DUE_AT = build_time(1, 30, 17)
-SIGNATURE_DUE_AT = build_time(1, 10, 17)
-REVIEWER = "thanh-tra"
-
-
-@pytest.fixture
-def office(sqlite_database):
-    office = TimedOffice.begin(sqlite_database)
-    office.move_to(1, 5)
-    return office
-
-
-@pytest.fixture
-async def client(office, tmp_path):
-    async with open_http_client(await build_app(office.database, tmp_path)) as client:
-        yield client
-
-
-@pytest.fixture
-async def auditor(client):
-    return await sign_in_client(client, "kiem-toan")
-
-
-def pick(rows, *names):
-    return [tuple(row[name] for name in names) for row in rows]
-
-
-async def read_lateness(auditor):
-    """Return the missed deadlines of the waits, after checking the exceptions' against them, and the late stages."""
-    waits = await auditor.read_list("/waits", year=YEAR, late=True)
-    exceptions = await auditor.read_list("/exceptions", year=YEAR, kind="late")
-    missed_deadlines = [row for row in exceptions if row["source"] == "missed_deadline"]
-    assert set(pick(missed_deadlines, "chain", "due_at")) == set(pick(waits, "case", "due_at"))
-
-    (kind,) = (await auditor.read("/statistics/timeliness", year=YEAR))["kinds"]
-    late_stages = [stage["stage"] for stage in kind["stages"] if stage["late"]]
-    return {datetime.fromisoformat(wait["due_at"]) for wait in waits}, late_stages
-
-
-def enter_day_of_receipt(office, case, day):
-    beginning = Beginning(case.pack_id, case.pack_sha256, ground_id="", arrived_at=case.stage_since)
-    request = requests.SetDayOfReceipt(office.actor(OFFICE), day, "Sổ văn bản đến", beginning=beginning)
-    return office.record_request(case, request)
-
-
-def enter_paper(office, draft, signed_on, request_type=IssueOnPaper, **fields):
-    if request_type is IssueOnPaper:
-        office.database.paper_entries.record_print(draft, draft.stage_since, shows_version=True)
-    assignment = office.database.cases.assignment_on(draft, signed_on)
-    scan = replace(FILE, kind="paper_original")
-    request = request_type(office.actor("van-thu"), 7, signed_on, scan=scan, assignment=assignment, **fields)
-    return office.record_request(draft, request)
 
 
 async def test_one_request_says_who_held_a_case_for_how_long_and_who_ended_each_wait(office, auditor):
@@ -213,7 +168,8 @@ async def test_a_draft_that_is_typed_in_after_its_signature_counts_on_the_papers
 ):
     case = office.pass_appraisal(office.propose())
     office.move_to(3, 2)
-    case, _ = office.draft(case)
+    case, draft = office.draft(case)
+    office.sign_and_issue(replace(draft, recipients=office.database.cases.recipients_on(draft, office.now)))
     record_result(office, case, NominationAct.AWARD, decided_on=signed_on)
 
     (kind,) = (await auditor.read("/statistics/timeliness", year=YEAR))["kinds"]
@@ -382,7 +338,7 @@ async def test_entries_before_2_0_0_fall_back_to_the_day_snapshots(office, audit
         ("in_signing", None, "day_end", None),
         ("in_signing", None, "day_end", True),
         ("in_signing", "sign", "entry", True),
-        ("in_signing", "issue_on_paper", "entry", True),
+        ("in_signing", "issue_on_paper", "entry", None),
         ("signed", "issue", "entry", False),
     ]
     assert await read_lateness(auditor) == ({APPRAISAL_DUE_AT, build_time(2, 11, 17)}, ["in_appraisal", "in_signing"])
@@ -418,13 +374,6 @@ async def test_a_nomination_has_one_row_for_its_ballot_and_rows_for_its_correcti
 async def test_a_case_without_waits_and_a_case_with_a_year_are_refused(auditor):
     for query in ({"case": "unit:so-y-te"}, {"case": "round:2023.vhxh", "year": 2023}):
         assert read_problem(await auditor.get("/waits", **query)) == (422, "request_invalid")
-
-
-def convene_for_nine_o_clock(office):
-    office.move_to(1, 6, 8, 30)
-    case = office.pass_appraisal(office.propose(route=(Station.APPRAISAL, Station.COUNCIL, Station.DECISION)))
-    sitting, _ = office.convene("s-1", [case])
-    return sitting
 
 
 async def test_attendance_is_in_time_on_the_whole_day_of_the_sitting(office, auditor):

@@ -1,0 +1,63 @@
+"""SQL conditions for the cases and audit entries of an award year."""
+
+from datetime import datetime
+
+from sqlalchemy import ColumnElement, Text, and_, exists, func, literal_column, or_, select, union
+
+from suyton.adapters.persistence.decisions.queries import build_decision_year_condition
+from suyton.adapters.persistence.history.entry_visibility import CASE_CHAIN, CASE_TYPE
+from suyton.adapters.persistence.tables.audit_log import EntryRow
+from suyton.adapters.persistence.tables.ballots import BallotRow
+from suyton.adapters.persistence.tables.cases import CaseRow, DecisionRow, NominationRow, RoundRow, SittingRow
+from suyton.domain.waits.derivation import CASE_TYPES_WITH_WAITS
+from suyton.domain.waits.recorded_tasks import build_task_chain
+from suyton.domain.working_days import HANOI
+
+_year_in_chain = literal_column(
+    "(CASE WHEN audit_entries.noun IN ('nomination', 'casework', 'round')"
+    " THEN substr(audit_entries.chain, length(audit_entries.noun) + 2, 4) ELSE '' END)",
+    Text,
+)
+"""The award year with which a case's id begins, if any. The index of migration 0056 needs exactly this expression."""
+
+
+def match_award_year(table: type[CaseRow], year: int) -> ColumnElement[bool]:
+    if table is DecisionRow:
+        return build_decision_year_condition(year)
+    if table is not SittingRow:
+        return NominationRow.year == year if table is NominationRow else RoundRow.year == year
+
+    # A cancelled sitting has lost its nominations, and an emptied one its agenda too. An id begins with its year.
+    had_sitting = NominationRow.sitting_id > ""  # tells the planner that the index is worth using
+    has_nomination = exists().where(had_sitting, NominationRow.sitting_id == SittingRow.id, NominationRow.year == year)
+    first_item_id = SittingRow.state["agenda", 0, "nomination_id"].as_string()
+    meets_at = SittingRow.state["meets_at"].as_string()
+    may_be_of_year = SittingRow.meets_at >= datetime(year - 1, 1, 1, tzinfo=HANOI)  # saves reading older states
+    return may_be_of_year & (has_nomination | func.coalesce(first_item_id, meets_at).startswith(str(year)))
+
+
+def list_award_year_conditions(year: int) -> list[ColumnElement[bool]]:
+    """Build two alternative conditions that select the audit entries of an award year.
+
+    The first matches the year's nominations and rounds. The second matches its ballots, sittings and decisions,
+    the task chains of all these, and any unrelated entry that is dated in that year.
+    """
+    sitting_chains = select("sitting:" + SittingRow.id).where(match_award_year(SittingRow, year))
+    list_chains = union(
+        sitting_chains,
+        select("ballot:" + BallotRow.id).where(BallotRow.owner.in_(sitting_chains)),
+        select("decision:" + DecisionRow.id).where(match_award_year(DecisionRow, year)),
+    )
+    is_unrelated_in_year = and_(
+        EntryRow.at >= datetime(year, 1, 1, tzinfo=HANOI),
+        EntryRow.at < datetime(year + 1, 1, 1, tzinfo=HANOI),
+        CASE_TYPE.not_in((*CASE_TYPES_WITH_WAITS, "ballot")),
+    )
+    belongs_to_year = or_(
+        EntryRow.chain.startswith(f"ballot:{year}."),
+        EntryRow.chain.startswith(build_task_chain(f"nomination:{year}.")),
+        EntryRow.chain.startswith(build_task_chain(f"round:{year}.")),
+        CASE_CHAIN.in_(list_chains),
+        is_unrelated_in_year,
+    )
+    return [_year_in_chain == str(year), and_(_year_in_chain == "", belongs_to_year)]
