@@ -17,7 +17,7 @@ from suyton.domain.nomination.requests import Withdraw
 from suyton.domain.roles_and_permissions import Appointment, Role
 from suyton.domain.working_days import to_local_date
 from tests.api.callers import sign_in_client
-from tests.factories.blanks import FLAG
+from tests.factories.blanks import FLAG, MERIT
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import open_as, sign_in
 from tests.support.in_process import build_app, open_http_client

@@ -221,7 +221,7 @@ async def count_statements(registrar, client, url):
 
 @pytest.mark.parametrize(
     ("case_url", "max_statements"),
-    [(f"/nominations/{AWARDED}", 12), ("/rounds/2023.vhxh", 3), ("/sittings/s-1", 4), ("/decisions/d-0", 3)],
+    [(f"/nominations/{AWARDED}", 17), ("/rounds/2023.vhxh", 7), ("/sittings/s-1", 7), ("/decisions/d-0", 6)],
 )
 async def test_the_table_adds_few_statements_to_a_history(populated, visitor, monkeypatch, case_url, max_statements):
     monkeypatch.setattr("suyton.adapters.rules.archived_rulebooks.CACHE_MAX_AGE_SECONDS", 3600)

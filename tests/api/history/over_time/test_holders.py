@@ -84,7 +84,7 @@ async def test_an_absence_passes_the_dossier_to_the_substitute_and_back(office, 
         (officer.name, None, 2, None),
     ]
     page = await open_as(client, "kiem-toan", f"/exceptions?year={YEAR}&kind=late")
-    assert f"làm thay {officer.name} đã để quá hạn" in page.words  # "as stand-in for"
+    assert f"làm thay {officer.name} ({OFFICE}) đã để quá hạn" in page.words  # "as stand-in for"
 
 
 async def test_the_summary_names_the_officer_for_whom_the_appraiser_stood_in(office, client):
@@ -144,7 +144,7 @@ async def test_the_report_counts_refused_and_open_cases_and_drafts_that_were_sen
     (kind,) = (await auditor.read("/statistics/timeliness", award_year=YEAR))["kinds"]
     assert pick(kind["stages"], "stage", "late")[0] == ("in_appraisal", 3)
     assert sum(stage["late"] for stage in kind["stages"]) == len(exceptions)
-    assert await auditor.read_list("/history", award_year=YEAR + 1) == []
+    assert await auditor.read_list("/history", award_year=YEAR + 1, noun="decision") == []
 
 
 async def test_a_late_paper_is_the_signers_delay_and_ends_on_its_date(office, auditor, client):
