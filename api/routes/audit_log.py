@@ -80,7 +80,7 @@ def search_audit_log(
     by the date of the paper. `signature` names a signer and who entered the signature, and `caused_by` a chair.
 
     `signer_id` finds only one entry for each decision that a person signed, without those that were corrected or
-    annulled. `award_year` also gives the entries that belong to no case and are dated in that year.
+    annulled. With `noun` or `tag`, `award_year` also gives entries that belong to no case, by their date.
     """
     return Listed.from_page(queries.list_audit_entries(filters, page.cursor, page.limit))
 

@@ -36,6 +36,7 @@ class Handovers:
     casework_by_chain: Mapping[str, Sequence[Entry]]
     """The entries that gave each nomination's dossier to an officer, or to nobody."""
     substitutes: Sequence[Substitute]
+    """One without an account covers the days of an absence before it was entered, on which nobody stood in."""
     units: UnitHistories
     leaderships_by_scope_id: Mapping[str, Sequence[Leadership]]
     """Oldest first."""
@@ -64,7 +65,8 @@ class Handovers:
         """Return a case's task with whoever held it at that time; None if it was a round's, and its unit had ended."""
         day = to_local_date(at)
         if task.role is Role.STANDING_OFFICER:
-            return self._find_officer(chain, task, at)
+            officer_id, absent_id = self.find_officer(chain, at)
+            return replace(task, account_id=officer_id or task.account_id, in_place_of=absent_id)
 
         if task.role in UNIT_LEVEL_ROLES:
             unit_id = self.units.resolve_active_unit_id(task.scope_id, day)
@@ -79,16 +81,17 @@ class Handovers:
                 return replace(task, leader_unit_id=leader_id if is_member else bloc_year.deputy_unit_id)
         return task
 
-    def _find_officer(self, chain: str, task: HeldTask, at: datetime) -> HeldTask:
-        officer_id = task.account_id
+    def find_officer(self, chain: str, at: datetime) -> tuple[str | None, str | None]:
+        """Return who had a nomination's dossier at that time, and the absent officer for whom they stood in."""
+        officer_id = None
         for entry in self.casework_by_chain.get(chain, ()):
             if entry.at <= at:
                 officer_id = entry.facts.get("officer")
 
         for substitute in self.substitutes:
             if substitute.held.in_place_of == officer_id and substitute.held.is_live(at):
-                return replace(task, account_id=substitute.account_id, in_place_of=officer_id)
-        return replace(task, account_id=officer_id)
+                return (substitute.account_id, officer_id) if substitute.account_id else (None, None)
+        return officer_id, None
 
     def _list_leaderships(self, task: HeldTask) -> Sequence[Leadership]:
         return self.leaderships_by_scope_id.get(task.scope_id, ()) if task.role is Role.BLOC_LEADER else ()
@@ -127,13 +130,14 @@ def _end_part(wait: Wait, change: Entry) -> Wait:
 def add_departures(
     casework_entries: Sequence[Entry], appointments_by_officer_id: Mapping[str, Sequence[Appointment]], now: datetime
 ) -> Iterator[Entry]:
-    """Add a release wherever an officer left the standing body and no successor got the dossier."""
+    """Add an entry wherever an officer left: a release, or the hand-over that the service recorded afterwards."""
     for entry, next_entry in zip_longest(casework_entries, casework_entries[1:]):
         yield entry
         left_at = _find_departure(appointments_by_officer_id.get(entry.facts.get("officer", ""), ()), entry.at)
-        is_handed_over = next_entry is not None and next_entry.role == Role.PROCESS
-        if left_at and left_at < (next_entry.at if next_entry else now) and not is_handed_over:
-            yield replace(entry, tag=RELEASED_TAG, at=left_at, role=Role.PROCESS, facts={})
+        if left_at and left_at < (next_entry.at if next_entry else now):
+            is_handed_over = next_entry is not None and next_entry.role == Role.PROCESS
+            release = replace(entry, tag=RELEASED_TAG, role=Role.PROCESS, facts={})
+            yield replace(next_entry if next_entry and is_handed_over else release, at=left_at)
 
 
 def _find_departure(appointments: Sequence[Appointment], after: datetime) -> datetime | None:

@@ -138,7 +138,7 @@ async def test_a_case_file_has_the_entries_of_the_dossiers_officers(visitor, reg
     registrar.database.casework.set_officer(case, officer, "", registrar.build_act(officer))
     await sign_in(visitor, "kiem-toan")
     with ZipFile(BytesIO((await visitor.get(f"/api/v1/nominations/{case.id}/case-file")).content)) as archive:
-        assert any(b"standing:casework:assigned" in archive.read(name) for name in archive.namelist())
+        assert f"casework:{case.id}" in archive.read("end.txt").decode()
 
 
 async def test_a_case_files_history_names_both_people_and_marks_an_altered_entry(visitor, registrar, substitute_act):

@@ -2,7 +2,7 @@
 
 from datetime import datetime
 
-from sqlalchemy import ColumnElement, Text, and_, exists, func, literal_column, or_, select, union
+from sqlalchemy import ColumnElement, Text, and_, exists, false, func, literal_column, or_, select, union
 
 from suyton.adapters.persistence.decisions.queries import build_decision_year_condition
 from suyton.adapters.persistence.history.entry_visibility import CASE_CHAIN, CASE_TYPE
@@ -36,11 +36,11 @@ def match_award_year(table: type[CaseRow], year: int) -> ColumnElement[bool]:
     return may_be_of_year & (has_nomination | func.coalesce(first_item_id, meets_at).startswith(str(year)))
 
 
-def list_award_year_conditions(year: int) -> list[ColumnElement[bool]]:
+def list_award_year_conditions(year: int, *, with_unrelated: bool) -> list[ColumnElement[bool]]:
     """Build two alternative conditions that select the audit entries of an award year.
 
     The first matches the year's nominations and rounds. The second matches its ballots, sittings and decisions,
-    the task chains of all these, and any unrelated entry that is dated in that year.
+    and the task chains of all these. ``with_unrelated`` adds the entries of no such case that are dated in that year.
     """
     sitting_chains = select("sitting:" + SittingRow.id).where(match_award_year(SittingRow, year))
     list_chains = union(
@@ -58,6 +58,6 @@ def list_award_year_conditions(year: int) -> list[ColumnElement[bool]]:
         EntryRow.chain.startswith(build_task_chain(f"nomination:{year}.")),
         EntryRow.chain.startswith(build_task_chain(f"round:{year}.")),
         CASE_CHAIN.in_(list_chains),
-        is_unrelated_in_year,
+        is_unrelated_in_year if with_unrelated else false(),
     )
     return [_year_in_chain == str(year), and_(_year_in_chain == "", belongs_to_year)]

@@ -6,6 +6,8 @@ from datetime import datetime
 from suyton.domain.decision.requests import IssueOnPaper
 from suyton.domain.nomination import requests
 from suyton.domain.nomination.receipt_date import Beginning
+from suyton.domain.nomination.transitions import apply_nomination_act
+from suyton.domain.roles_and_permissions import SYSTEM_ACTOR
 from suyton.domain.rules.award_rules import Station
 from tests.factories.registrar import FILE
 from tests.support.timed_office import OFFICE, YEAR, build_time
@@ -52,3 +54,9 @@ def convene_for_nine_o_clock(office):
     case = office.pass_appraisal(office.propose(route=(Station.APPRAISAL, Station.COUNCIL, Station.DECISION)))
     sitting, _ = office.convene("s-1", [case])
     return sitting
+
+
+def record_result(office, case, act, **facts):
+    """Record the act by which a sitting or a decision tells a nomination of its result."""
+    step = apply_nomination_act(case, act, office.build_act(SYSTEM_ACTOR, "Theo văn bản"))
+    return office.record_and_reload(replace(step, entry=replace(step.entry, facts=facts)))

@@ -1,5 +1,6 @@
 """A wait names whoever really held it, for the days that they held it, and every view counts it."""
 
+import re
 from datetime import date, timedelta
 
 import pytest
@@ -9,18 +10,20 @@ from suyton.domain.decision.requests import SendBack
 from suyton.domain.nomination import requests
 from suyton.domain.nomination.incidents.holds import HoldCause, HoldConclusion
 from suyton.domain.nomination.procedure import NominationAct
+from suyton.domain.roles_and_permissions import SYSTEM_ACTOR, Appointment, Role
 from suyton.domain.round.requests import ChangeMembers
 from suyton.domain.units.organisation import UnitEnding
 from tests.api.callers import sign_in_client
 from tests.api.history.over_time.helpers import (
     APPRAISAL_DUE_AT,
+    REVIEWER,
     enter_day_of_receipt,
     enter_paper,
     pick,
 )
 from tests.pages.signing_in import open_as, sign_in
 from tests.support.tampering import tamper_with_database
-from tests.support.timed_office import OFFICE, UNIT, YEAR
+from tests.support.timed_office import OFFICE, UNIT, YEAR, build_time
 
 pytestmark = pytest.mark.slow
 
@@ -29,6 +32,12 @@ def record_absence(office, login, substitute, first_day, last_day):
     request = EnterAbsence(office.actor("quan-tri"), substitute, first_day, last_day, "Điều trị tại bệnh viện")
     people = office.database.people
     people.apply_request(people.get_person(login), request, "absence", office.now, office.rulebook)
+
+
+def assign(office, case, login):
+    officer = office.actor(login)
+    office.database.casework.set_officer(case, officer, "", office.build_act(officer))
+    return officer
 
 
 def merge(office, unit_id, successor_id, day):
@@ -70,8 +79,7 @@ async def test_a_merged_unit_is_not_late_with_its_score(office, auditor):
 
 async def test_an_absence_passes_the_dossier_to_the_substitute_and_back(office, auditor, client):
     case = office.propose()
-    officer = office.actor(OFFICE)
-    office.database.casework.set_officer(case, officer, "", office.build_act(officer))
+    officer = assign(office, case, OFFICE)
     record_absence(office, OFFICE, "van-thu", date(YEAR, 1, 8), date(YEAR, 2, 3))
     office.move_to(2, 6)
     office.pass_appraisal(case)
@@ -84,11 +92,37 @@ async def test_an_absence_passes_the_dossier_to_the_substitute_and_back(office, 
         (officer.name, None, 2, None),
     ]
     page = await open_as(client, "kiem-toan", f"/exceptions?year={YEAR}&kind=late")
-    assert f"làm thay {officer.name} ({OFFICE}) đã để quá hạn" in page.words  # "as stand-in for"
+    assert re.search(f"làm thay {officer.name} [^:]*đã để quá hạn", page.words)  # "as stand-in for"
 
 
-async def test_the_summary_names_the_officer_for_whom_the_appraiser_stood_in(office, client):
+async def test_nobody_held_the_dossier_on_the_days_of_an_absence_before_it_was_entered(office, auditor):
     case = office.propose()
+    assign(office, case, OFFICE)
+    office.move_to(2, 3)
+    record_absence(office, OFFICE, "van-thu", date(YEAR, 1, 8), date(YEAR, 2, 20))
+    waits = await auditor.read_list("/waits", case=case.chain)
+    assert pick(waits[:3], "account_id", "late") == [(OFFICE, False), (None, True), ("van-thu", None)]
+
+
+async def test_a_hand_over_counts_from_the_leavers_last_day(office, auditor):
+    case = office.propose()
+    term = Appointment(Role.STANDING_OFFICER, OFFICE, build_time(1, 1), valid_to=build_time(1, 7))
+    office.database.accounts.add_appointment(REVIEWER, term)
+    assign(office, case, REVIEWER)
+    office.move_to(2, 4)
+    office.database.casework.set_officer(case, office.actor(OFFICE), REVIEWER, office.build_act(SYSTEM_ACTOR))
+    waits = await auditor.read_list("/waits", case=case.chain)
+    assert pick(waits, "account_id", "late") == [(REVIEWER, False), (OFFICE, True)]
+
+
+@pytest.mark.parametrize("is_colleague", [False, True])
+async def test_the_summary_names_the_officer_for_whom_the_appraiser_stood_in(office, client, is_colleague):
+    case = office.propose()
+    assign(office, case, OFFICE)
+    if is_colleague:
+        office.database.accounts.add_appointment(
+            "van-thu", Appointment(Role.STANDING_OFFICER, OFFICE, build_time(1, 1))
+        )
     record_absence(office, OFFICE, "van-thu", date(YEAR, 1, 5), date(YEAR, 2, 3))
     office.record_request(case, requests.PassAppraisal(office.actor("van-thu")))
     page = await open_as(client, "kiem-toan", f"/nominations/{case.id}")
@@ -101,7 +135,8 @@ async def test_a_colleague_does_not_read_the_reason_for_an_absence(office, clien
     reader = await sign_in_client(client, login)
     (item,) = await reader.read_list("/history", tag="account:absence:entered")
     assert bool(item["entry"]["reason"]) == reads_reason
-    assert ("bệnh viện" in (await open_as(client, login, "/history")).words) == reads_reason
+    for url in ("/history", f"/people/{OFFICE}"):
+        assert ("bệnh viện" in (await open_as(client, login, url)).words) == reads_reason, url
 
 
 async def test_an_administrator_reads_only_their_own_acts(office, client):
@@ -144,7 +179,7 @@ async def test_the_report_counts_refused_and_open_cases_and_drafts_that_were_sen
     (kind,) = (await auditor.read("/statistics/timeliness", award_year=YEAR))["kinds"]
     assert pick(kind["stages"], "stage", "late")[0] == ("in_appraisal", 3)
     assert sum(stage["late"] for stage in kind["stages"]) == len(exceptions)
-    assert await auditor.read_list("/history", award_year=YEAR + 1, noun="decision") == []
+    assert await auditor.read_list("/history", award_year=YEAR + 1) == []
 
 
 async def test_a_late_paper_is_the_signers_delay_and_ends_on_its_date(office, auditor, client):

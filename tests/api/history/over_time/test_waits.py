@@ -15,8 +15,7 @@ from suyton.domain.decision.requests import AnnulEntry, ClearDraft, CorrectEntry
 from suyton.domain.nomination import requests
 from suyton.domain.nomination.incidents.holds import HoldCause, HoldConclusion
 from suyton.domain.nomination.procedure import NominationAct
-from suyton.domain.nomination.transitions import apply_nomination_act
-from suyton.domain.roles_and_permissions import SYSTEM_ACTOR, Appointment, Role
+from suyton.domain.roles_and_permissions import Appointment, Role
 from suyton.domain.round.requests import ExtendScoring
 from suyton.domain.rules.award_rules import Station
 from suyton.domain.sitting.requests import EnterPaperCount, Postpone
@@ -31,6 +30,7 @@ from tests.api.history.over_time.helpers import (
     enter_paper,
     pick,
     read_lateness,
+    record_result,
 )
 from tests.factories.populated import AWARDED, populate
 from tests.factories.registrar import FILE
@@ -154,12 +154,6 @@ async def test_a_paper_that_is_entered_again_after_an_annulment_counts_on_its_da
     office.record_system_acts(case, NominationAct.UNDO_DECISION)
     enter_paper(office, draft, date(YEAR, 1, 10))
     assert await auditor.read_list("/waits", year=YEAR, late=True) == []
-
-
-def record_result(office, case, act, **facts):
-    """Record the act by which a sitting or a decision tells a nomination of its result."""
-    step = apply_nomination_act(case, act, office.build_act(SYSTEM_ACTOR, "Theo văn bản"))
-    return office.record_and_reload(replace(step, entry=replace(step.entry, facts=facts)))
 
 
 @pytest.mark.parametrize(("signed_on", "late_stages"), [("2026-01-12", []), ("2026-02-02", ["awaiting_decision"])])

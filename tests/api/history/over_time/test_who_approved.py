@@ -1,5 +1,6 @@
 """An act on paper is found under whoever signed or chaired, and a year's approvals are one list."""
 
+import re
 from datetime import date
 
 import pytest
@@ -15,10 +16,12 @@ from tests.api.history.over_time.helpers import (
     convene_for_nine_o_clock,
     enter_paper,
     pick,
+    record_result,
 )
 from tests.factories.populated import populate
 from tests.factories.registrar import FILE
 from tests.pages.history.test_waits import read_csv
+from tests.pages.page_reading import read_page
 from tests.pages.signing_in import sign_in
 from tests.support.timed_office import OFFICE, YEAR, build_time
 
@@ -76,6 +79,15 @@ async def test_a_count_on_paper_is_the_chairs_on_the_day_of_the_vote(office, aud
     assert (item["entry"]["tag"], item["caused_by"]["name"]) == ("council:sitting:concluded", chair.name)
     assert await list_tags(auditor, chair.account_id, **FEBRUARY) == []
     assert await list_tags(auditor, "thu-ky", **FEBRUARY) == ["council:paper_count:entered"]
+
+
+async def test_a_cases_progress_has_the_date_of_its_paper(office, client):
+    case, _ = office.draft(office.pass_appraisal(office.propose()))
+    office.move_to(2, 10)
+    record_result(office, case, NominationAct.AWARD, decided_on="2026-01-09")
+    await sign_in(client, "kiem-toan")
+    page = await client.get(f"/nominations/{case.id}", headers={"Accept-Language": "en"})
+    assert re.search("Signing ?9 Jan", read_page(page.text).words)
 
 
 async def test_a_years_approvals_name_everybody_who_approved(office, auditor, client):
