@@ -8,7 +8,7 @@ from api.web.route_classes import API_PREFIX
 from suyton.adapters.persistence.queries.visibility import Visibility
 from suyton.domain.decision.issuing.paper import PaperStage
 from suyton.domain.nomination.state import Nomination
-from suyton.domain.nomination.summary import CaseSummary, VoteResult
+from suyton.domain.nomination.summary import CaseSummary, VoteResult, get_reason_of_setback
 from suyton.domain.rules.award_rules import Station
 from suyton.services.queries.case_summaries import load_case_summaries
 from suyton.services.texts import case_summary_text
@@ -39,9 +39,10 @@ def build_approvals(
             stage=case.stage,
             status=case_summary_text.format_status(wording, language, case, summary, is_own=False, is_off_ballot=False),
             is_closed=case.is_closed,
-            reason=case.reason,
+            reason=get_reason_of_setback(case),
             bloc_vote=bloc_vote,
             appraisal=summary.appraisal,
+            refusal=summary.refusal,
             council_vote=council_vote,
             reviews=summary.reviews,
             decision=build_decision_summary(wording, language, case, summary),

@@ -76,8 +76,8 @@ def search_audit_log(
     """Search the audit log: newest first, or in order for a single chain.
 
     `account_id` finds the entries that a person made, or that a substitute made in their place, and the decisions
-    that they signed and the council's counts that they chaired, whoever entered those. `since` and `before` then go
-    by the date of the paper. `signature` names a signer and who entered the signature, and `caused_by` a chair.
+    that they signed and the council's counts that they chaired, whoever entered those. `since` and `before` also
+    find a signature or count by the date of its paper. `signature` names a signer and who entered the signature, and `caused_by` a chair.
 
     `signer_id` finds only one entry for each decision that a person signed, without those that were corrected or
     annulled. With `noun` or `tag`, `award_year` also gives entries that belong to no case, by their date.

@@ -97,6 +97,7 @@ APPROVALS = build_from_attributes(
     stage=NominationStage.AWAITING_COUNCIL,
     status="Awaiting the council",
     appraisal=Approval("so-noi-vu", ACCOUNT.name, AT),
+    refusal=None,
     reviews=(),
 )
 DECISION_BRIEFING = DecisionBriefing(

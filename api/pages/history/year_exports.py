@@ -17,7 +17,7 @@ from suyton.adapters.persistence.paging import Page
 from suyton.adapters.persistence.queries.nomination_filters import NominationFilter
 from suyton.adapters.spreadsheets.cells import Value
 from suyton.domain.nomination.state import Nomination
-from suyton.domain.nomination.summary import AwardGrant, CaseSummary
+from suyton.domain.nomination.summary import AwardGrant, CaseSummary, get_reason_of_setback
 from suyton.domain.rules.award_rules import Station
 from suyton.services.queries.case_summaries import load_case_summaries
 from suyton.services.texts.case_summary_text import format_approver, format_review, format_status, format_vote
@@ -31,8 +31,8 @@ WAIT_COLUMNS = (
     *("ended_with", "ended_by_name", "ended_by", "source", "in_place_of", "leader_unit_id", "is_altered"),
 )
 APPROVAL_COLUMNS = (
-    *("nominee", "id", "nominated_by", "award_name", "achievement", "status", "reason", "bloc_vote"),
-    *("appraiser", "appraiser_id", "appraised_at", "council_vote", "reviews", "reviewer_ids"),
+    *("nominee", "id", "nominated_by", "award_name", "achievement", "status", "reason", "refused_by", "refused_at"),
+    *("bloc_vote", "appraiser", "appraiser_id", "appraised_at", "council_vote", "reviews", "reviewer_ids"),
     *("signer", "signer_id", "signed_at", "number", "date", "later_changes", "is_altered"),
 )
 CASES_PER_BATCH = 200
@@ -127,6 +127,8 @@ def _build_approval_row(ctx: PageContext, case: Nomination, summary: CaseSummary
     votes_by_body = {vote.body: format_vote(wording, ctx.language, vote) for vote in summary.votes}
     bloc_vote = votes_by_body.pop(Station.BLOC, None)
     appraisal = summary.appraisal
+    refusal = summary.refusal
+    is_altered = any(verdict.is_altered for verdict in (appraisal, refusal) if verdict)
     grant = summary.grant or AwardGrant(number="", decided_on=None)
     changes = (f"{ctx.get_label('changed_by', change.kind)} {change.number}" for change in grant.later_decisions)
     return (
@@ -136,7 +138,9 @@ def _build_approval_row(ctx: PageContext, case: Nomination, summary: CaseSummary
         ctx.get_label("award", summary.award_id),
         case.deed.achievement,
         format_status(wording, ctx.language, case, summary, is_own=False, is_off_ballot=False),
-        ctx.translate_stored_reason(case.reason),
+        ctx.translate_stored_reason(get_reason_of_setback(case)),
+        format_approver(wording, ctx.language, refusal) if refusal else None,
+        refusal.at if refusal else None,
         bloc_vote,
         format_approver(wording, ctx.language, appraisal) if appraisal else None,
         appraisal.account_id if appraisal else None,
@@ -150,5 +154,5 @@ def _build_approval_row(ctx: PageContext, case: Nomination, summary: CaseSummary
         grant.number,
         grant.decided_on,
         "; ".join(changes),
-        ctx.say("page.history.broken") if appraisal and appraisal.is_altered else None,
+        ctx.say("page.history.broken") if is_altered else None,
     )

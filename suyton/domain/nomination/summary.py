@@ -25,6 +25,7 @@ from suyton.domain.sitting.minutes import LineMinutes
 from suyton.domain.sitting.state import Sitting
 
 APPRAISAL_TAGS = list_audit_tags(NominationAct.PASS_APPRAISAL)
+REFUSAL_TAGS = list_audit_tags(NominationAct.REFUSE)
 _PROPOSAL_TAGS = list_audit_tags(NominationAct.PROPOSE)
 _DRAFT_TAGS = list_audit_tags(NominationAct.PLACE_ON_DECISION)
 CITATION_TAGS = {*APPRAISAL_TAGS, *_PROPOSAL_TAGS, *_DRAFT_TAGS, *list_audit_tags(NominationAct.RESUBMIT)}
@@ -81,7 +82,7 @@ class PassWithUnprovenConditions:
 
 @dataclass(frozen=True)
 class Approval:
-    """Who passed an appraisal or cleared a draft, and when."""
+    """Who passed or refused a dossier, or cleared a draft, and when."""
 
     account_id: str
     """Their account."""
@@ -96,7 +97,7 @@ class Approval:
     body_name: str | None = None
     """For a review, the body for which they cleared the draft."""
     is_altered: bool = False
-    """For an appraisal, whether its audit entry no longer matches its hash."""
+    """For a pass or refusal, whether its audit entry no longer matches its hash."""
 
 
 @dataclass(frozen=True)
@@ -150,6 +151,7 @@ class CaseSummary:
     unmet_findings: tuple[Finding, ...] = ()
     """What speaks against the award today although the case has passed its appraisal."""
     appraisal: Approval | None = None
+    refusal: Approval | None = None
     is_draft_in_review: bool = False
     review: DraftReview = field(default_factory=DraftReview)
     """The review of its decision. Only for the central offices."""
@@ -226,6 +228,14 @@ def find_valid_appraisal_entry(case: Nomination, entries: Sequence[Entry]) -> En
     if (case.returned_from or case.stage) in _STAGES_BEFORE_PASSED_APPRAISAL:
         return None
     return next((entry for entry in reversed(entries) if entry.tag in APPRAISAL_TAGS), None)
+
+
+def get_reason_of_setback(case: Nomination) -> str:
+    """Return why a case is returned, or has ended without an award. Any other case's reason is an earlier act's."""
+    has_setback = case.stage is NominationStage.RETURNED or (
+        case.is_closed and case.stage is not NominationStage.AWARDED
+    )
+    return case.reason if has_setback else ""
 
 
 def list_drafts_since_own_citation(entries: Sequence[Entry]) -> list[str]:

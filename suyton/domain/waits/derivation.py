@@ -42,6 +42,11 @@ _OPEN_STAGES_BY_CASE_TYPE = {
     "decision": frozenset(STAGES_BEFORE_ISSUE),
 }
 CASE_TYPES_WITH_WAITS = tuple(_OPEN_STAGES_BY_CASE_TYPE)
+_TASKS_WITH_ANOTHERS_DEADLINE = {
+    (TaskAct.ISSUE_ON_PAPER, Role.RECORDS_CLERK),
+    (TaskAct.ANSWER_CONSULTATION, Role.STANDING_OFFICER),
+    (TaskAct.CLOSE_CONSULTATION, Role.STANDING_OFFICER),
+}
 
 
 class WaitSource(StrEnum):
@@ -83,7 +88,7 @@ class Wait:
     held_from: datetime | None = None
     """When the dossier was received, the task became possible, or its holder got it, if that was not at `start`."""
     inherits_delay: bool = False
-    """Whether missing this deadline is counted for another wait: an earlier holder's, or the signer's."""
+    """Whether missing this deadline is counted for another wait: an earlier holder's, a signer's or an agency's."""
 
     @property
     def since(self) -> datetime:
@@ -189,11 +194,25 @@ def _start_on_day_of_receipt(waits: list[Wait], entries: Sequence[Entry]) -> Non
     received_at = start_of_day(received_on).astimezone(UTC)
     proposed_at = list_entries_since_proposal(entries)[0].at
 
-    for position, wait in enumerate(waits):
-        if wait.stage == NominationStage.IN_APPRAISAL and proposed_at <= wait.start.at and not wait.is_side_task:
-            if received_on != to_local_date(wait.start.at):
-                waits[position] = replace(wait, held_from=min(received_at, wait.end.at) if wait.end else received_at)
-            return
+    positions = [
+        position
+        for position, wait in enumerate(waits)
+        if wait.stage == NominationStage.IN_APPRAISAL and proposed_at <= wait.start.at and not wait.is_side_task
+    ]
+    if not positions:
+        return
+
+    first_wait = waits[positions[0]]
+    if received_on == to_local_date(first_wait.start.at) or (first_wait.end and first_wait.end.at < received_at):
+        return
+    first_wait = replace(first_wait, held_from=received_at)
+
+    for position in positions[1:]:  # such as a hold, during which the day was entered
+        due_at = waits[position].due_at
+        if first_wait.task and first_wait.end and due_at and due_at < first_wait.end.at:
+            first_wait = replace(first_wait, task=replace(first_wait.task, due_at=due_at), due_at=due_at)
+            waits[position] = replace(waits[position], inherits_delay=True)
+    waits[positions[0]] = first_wait
 
 
 def _list_ended(awaited_before: Set[_Awaited], awaited_after: Sequence[_Awaited]) -> Set[_Awaited]:
@@ -227,10 +246,10 @@ def _end_wait(wait: Wait, entry: Entry, awaited_after: Iterable[_Awaited], paper
 
 
 def _inherits_delay(wait: Wait, earlier_waits: Sequence[Wait]) -> bool:
-    """Return whether an earlier wait has missed this deadline, or it is the signer's, on whom the clerk depends."""
+    """Return whether an earlier wait has missed this deadline, or the task only waits for a signer or an agency."""
     if wait.task is None or wait.due_at is None:
         return False
-    return wait.task.act is TaskAct.ISSUE_ON_PAPER or any(
+    return (wait.task.act, wait.task.role) in _TASKS_WITH_ANOTHERS_DEADLINE or any(
         earlier.task and earlier.end and earlier.due_at == wait.due_at and earlier.is_late(wait.start.at)
         for earlier in earlier_waits
     )

@@ -88,10 +88,15 @@ class Handovers:
             if entry.at <= at:
                 officer_id = entry.facts.get("officer")
 
-        for substitute in self.substitutes:
-            if substitute.held.in_place_of == officer_id and substitute.held.is_live(at):
-                return (substitute.account_id, officer_id) if substitute.account_id else (None, None)
-        return officer_id, None
+        substitute = self._find_substitute(officer_id, at)
+        if substitute is None:
+            return officer_id, None
+        is_present = substitute.account_id and not self._find_substitute(substitute.account_id, at)
+        return (substitute.account_id, officer_id) if is_present else (None, None)
+
+    def _find_substitute(self, account_id: str | None, at: datetime) -> Substitute | None:
+        substitutes = (substitute for substitute in self.substitutes if substitute.held.in_place_of == account_id)
+        return next((substitute for substitute in substitutes if substitute.held.is_live(at)), None)
 
     def _list_leaderships(self, task: HeldTask) -> Sequence[Leadership]:
         return self.leaderships_by_scope_id.get(task.scope_id, ()) if task.role is Role.BLOC_LEADER else ()
@@ -106,6 +111,9 @@ class Handovers:
         yield from casework_entries
 
         officer_ids = {entry.facts.get("officer") for entry in casework_entries}
+        officer_ids |= {
+            substitute.account_id for substitute in self.substitutes if substitute.held.in_place_of in officer_ids
+        }
         for duty in (substitute.held for substitute in self.substitutes if substitute.held.in_place_of in officer_ids):
             yield build_entry(ABSENCE_TAG, duty.valid_from)
             if duty.valid_to:

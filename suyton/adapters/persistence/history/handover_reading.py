@@ -38,7 +38,8 @@ def read_handovers(session: Session, waits: Iterable[Wait], officer_chains: Iter
     substitutes = []
     for row in _read_officer_appointments(session, entries_by_chain):
         appointment = from_row(row, Appointment)
-        appointments_by_account_id[row.account_id].append(appointment)
+        if appointment.role is Role.STANDING_OFFICER:
+            appointments_by_account_id[row.account_id].append(appointment)
         if appointment.in_place_of:
             substitutes.append(Substitute(row.account_id, appointment))
     if substitutes:
@@ -56,7 +57,11 @@ def read_handovers(session: Session, waits: Iterable[Wait], officer_chains: Iter
 def _read_officer_appointments(session: Session, casework: Mapping[str, list[Entry]]) -> Iterable[AppointmentRow]:
     if not any(casework.values()):
         return ()
-    return session.scalars(select(AppointmentRow).filter_by(role=Role.STANDING_OFFICER))
+    return session.scalars(
+        select(AppointmentRow).where(
+            (AppointmentRow.role == Role.STANDING_OFFICER) | (AppointmentRow.in_place_of != "")
+        )
+    )
 
 
 def _read_days_before_absences_were_entered(

@@ -26,6 +26,7 @@ from suyton.domain.units.organisation import Seat
 
 COUNCIL_COUNT_TAGS = ("council:sitting:concluded", "council:sitting:tied")
 """Tags of the council's counts. They have no human actor, so the chair is named instead."""
+COUNT_TAGS = ("bloc:ballot:counted", "bloc:ballot:tied", *COUNCIL_COUNT_TAGS)
 
 _LIST_ROWS = ROUND.transitions + SITTING.transitions + DECISION.transitions
 CAUSING_TAGS = {
@@ -38,7 +39,7 @@ CAUSING_TAGS = {
 The cause is the last such act before the entry.
 """
 
-_TAGS_WITH_NUMBERS = ("clerk:decision:issued", ISSUED_ON_PAPER, "bloc:ballot:counted", "bloc:ballot:tied")
+_TAGS_WITH_NUMBERS = ("clerk:decision:issued", ISSUED_ON_PAPER, *COUNT_TAGS)
 LIST_TAGS_TO_LOAD = frozenset(_TAGS_WITH_NUMBERS).union(SIGNATURE_TAGS, SUPERSEDING_TAGS, *CAUSING_TAGS.values())
 
 

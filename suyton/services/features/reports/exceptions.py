@@ -24,6 +24,8 @@ def find_procedure_departures(
         visibility = Visibility(
             reads_everything=False, unit_ids=unit_ids, province_ids=visibility.province_ids, reader=visibility.reader
         )
+    if filters.unit_id:
+        filters = replace(filters, successions=database.case_queries.get_unit_histories().successions)
     return database.exceptions.find_procedure_departures(
         replace(filters, visible_to=visibility), kinds, load_legal_procedures()
     )

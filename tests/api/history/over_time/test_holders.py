@@ -104,6 +104,30 @@ async def test_nobody_held_the_dossier_on_the_days_of_an_absence_before_it_was_e
     assert pick(waits[:3], "account_id", "late") == [(OFFICE, False), (None, True), ("van-thu", None)]
 
 
+async def test_a_substitute_who_is_absent_too_is_not_late(office, auditor):
+    case = office.propose()
+    assign(office, case, OFFICE)
+    record_absence(office, OFFICE, "van-thu", date(YEAR, 1, 8), date(YEAR, 2, 20))
+    record_absence(office, "van-thu", "thu-ky", date(YEAR, 1, 26), date(YEAR, 2, 3))
+    assert pick(await auditor.read_list("/waits", case=case.chain, late=True), "account_id") == [(None,)]
+
+
+async def test_a_day_of_receipt_during_a_hold_makes_the_first_wait_late(office, auditor):
+    office.move_to(2, 9)
+    case = office.record_request(office.propose(), requests.OpenHold(office.actor(OFFICE), HoldCause.PRESS, "Báo nêu"))
+    enter_day_of_receipt(office, case, date(YEAR, 1, 5))
+    waits = await auditor.read_list("/waits", case=case.chain)
+    assert pick(waits, "act", "late") == [("pass_appraisal", True), ("close_hold", None)]
+
+
+async def test_a_silent_agency_is_late_alone(office, auditor):
+    case = office.record_request(
+        office.propose(), requests.Consult(office.actor(OFFICE), "bao-hiem", "Nợ?", "Bảo hiểm")
+    )
+    waits = await auditor.read_list("/waits", case=case.chain, late=True)
+    assert pick(waits, "act") == [("pass_appraisal",), ("answer_consultation",)]
+
+
 async def test_a_hand_over_counts_from_the_leavers_last_day(office, auditor):
     case = office.propose()
     term = Appointment(Role.STANDING_OFFICER, OFFICE, build_time(1, 1), valid_to=build_time(1, 7))
@@ -176,6 +200,8 @@ async def test_the_report_counts_refused_and_open_cases_and_drafts_that_were_sen
     assert {draft.chain, refused.chain} <= {
         item["entry"]["chain"] for item in await auditor.read_list("/history", award_year=YEAR)
     }
+    rows = await auditor.read_list("/nominations/approvals", stage="refused")
+    assert [(row["refusal"]["account_id"], row["reason"]) for row in rows] == [(OFFICE, "Không đạt")]
     (kind,) = (await auditor.read("/statistics/timeliness", award_year=YEAR))["kinds"]
     assert pick(kind["stages"], "stage", "late")[0] == ("in_appraisal", 3)
     assert sum(stage["late"] for stage in kind["stages"]) == len(exceptions)

@@ -33,7 +33,10 @@ FEBRUARY = {"since": build_time(2, 1).isoformat(), "before": build_time(3, 1).is
 
 
 async def list_tags(auditor, account_id, **filters):
-    return [item["entry"]["tag"] for item in await auditor.read_list("/history", account_id=account_id, **filters)]
+    return [
+        item["entry"]["tag"]
+        for item in await auditor.read_list("/history", **({"account_id": account_id} if account_id else {}), **filters)
+    ]
 
 
 @pytest.fixture
@@ -78,6 +81,7 @@ async def test_a_count_on_paper_is_the_chairs_on_the_day_of_the_vote(office, aud
     (item,) = await auditor.read_list("/history", account_id=chair.account_id, **JANUARY)
     assert (item["entry"]["tag"], item["caused_by"]["name"]) == ("council:sitting:concluded", chair.name)
     assert await list_tags(auditor, chair.account_id, **FEBRUARY) == []
+    assert await list_tags(auditor, "", tag="council:sitting:concluded", **JANUARY) == ["council:sitting:concluded"]
     assert await list_tags(auditor, "thu-ky", **FEBRUARY) == ["council:paper_count:entered"]
 
 
@@ -112,7 +116,7 @@ async def test_a_reader_gets_only_what_the_summaries_show_them(office, client, l
     assert pick(rows, "id") == pick(await reader.read_list("/nominations"), "id")
     for row in rows:
         summary = await reader.read(f"/nominations/{row['id']}/summary")
-        shared_fields = ("bloc_vote", "council_vote", "decision", "reason")
+        shared_fields = ("bloc_vote", "council_vote", "decision")
         assert pick([row], *shared_fields) == pick([summary], *shared_fields)
         approvers = {approval["name"] for approval in (row["appraisal"], *row["reviews"]) if approval}
         assert approvers <= {step["person"] for step in summary["history"]}
