@@ -436,7 +436,7 @@ def _relieve_previous_holder(request: AdmitPerson | Appoint, case: Person) -> It
 def _compute_end_time_and_details(last_day: date | None, at: datetime) -> tuple[datetime, dict[str, str]]:
     """Return the end time for a last day (not before ``at``), and the audit entry's details for it."""
     ends_at = at if last_day is None else max(start_of_day(last_day + _DAY), at)
-    return ends_at, {"ends_on": last_day.isoformat()} if last_day and ends_at > at else {}
+    return ends_at, {"ends_on": last_day.isoformat()} if last_day else {}
 
 
 def _end_roles_and_stand_ins(case: Person, at: datetime, role_at_scope: Office | None = None) -> Person:

@@ -7,7 +7,7 @@ an absence, by a merger, and when another unit leads the bloc.
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime
-from itertools import zip_longest
+from itertools import starmap, zip_longest
 from operator import attrgetter
 
 from suyton.domain.accounts.procedure import ABSENCE_ENDED_TAG, ABSENCE_TAG
@@ -19,7 +19,9 @@ from suyton.domain.round.procedure import MEMBERS_CHANGED
 from suyton.domain.units.derived_roles import local_midnight_in_utc
 from suyton.domain.units.organisation import BlocYear, UnitHistories
 from suyton.domain.units.unit_procedure import DISSOLVED, MERGED
+from suyton.domain.waits.absences import Absence
 from suyton.domain.waits.derivation import HeldTask, Wait
+from suyton.domain.waits.recorded_tasks import TASKS_CHANGED_TAG
 from suyton.domain.working_days import to_local_date
 
 
@@ -35,8 +37,8 @@ class Leadership:
 class Handovers:
     casework_by_chain: Mapping[str, Sequence[Entry]]
     """The entries that gave each nomination's dossier to an officer, or to nobody."""
+    absences_by_account_id: Mapping[str, Sequence[Absence]]
     substitutes: Sequence[Substitute]
-    """One without an account covers the days of an absence before it was entered, on which nobody stood in."""
     units: UnitHistories
     leaderships_by_scope_id: Mapping[str, Sequence[Leadership]]
     """Oldest first."""
@@ -88,15 +90,16 @@ class Handovers:
             if entry.at <= at:
                 officer_id = entry.facts.get("officer")
 
-        substitute = self._find_substitute(officer_id, at)
-        if substitute is None:
-            return officer_id, None
-        is_present = substitute.account_id and not self._find_substitute(substitute.account_id, at)
-        return (substitute.account_id, officer_id) if is_present else (None, None)
+        for substitute in self.substitutes:
+            if substitute.held.in_place_of == officer_id and substitute.held.is_live(at):
+                return (
+                    (None, None) if self._is_absent(substitute.account_id, at) else (substitute.account_id, officer_id)
+                )
+        return (None, None) if officer_id and self._is_absent(officer_id, at) else (officer_id, None)
 
-    def _find_substitute(self, account_id: str | None, at: datetime) -> Substitute | None:
-        substitutes = (substitute for substitute in self.substitutes if substitute.held.in_place_of == account_id)
-        return next((substitute for substitute in substitutes if substitute.held.is_live(at)), None)
+    def _is_absent(self, account_id: str, at: datetime) -> bool:
+        absences = self.absences_by_account_id.get(account_id, ())
+        return any(absence.begins_at <= at < absence.ends_at for absence in absences)
 
     def _list_leaderships(self, task: HeldTask) -> Sequence[Leadership]:
         return self.leaderships_by_scope_id.get(task.scope_id, ()) if task.role is Role.BLOC_LEADER else ()
@@ -109,15 +112,7 @@ class Handovers:
 
         casework_entries = self.casework_by_chain.get(wait.start.chain, ())
         yield from casework_entries
-
-        officer_ids = {entry.facts.get("officer") for entry in casework_entries}
-        officer_ids |= {
-            substitute.account_id for substitute in self.substitutes if substitute.held.in_place_of in officer_ids
-        }
-        for duty in (substitute.held for substitute in self.substitutes if substitute.held.in_place_of in officer_ids):
-            yield build_entry(ABSENCE_TAG, duty.valid_from)
-            if duty.valid_to:
-                yield build_entry(ABSENCE_ENDED_TAG, duty.valid_to)
+        yield from starmap(build_entry, self._list_absence_changes(casework_entries))
 
         for leadership in self._list_leaderships(task):
             if leadership.until:
@@ -128,6 +123,18 @@ class Handovers:
                 ended_at = local_midnight_in_utc(ending.ended_on)
                 if wait.since < ended_at:
                     yield build_entry(MERGED if ending.successor_id else DISSOLVED, ended_at)
+
+    def _list_absence_changes(self, casework_entries: Sequence[Entry]) -> Iterator[tuple[str, datetime]]:
+        officer_ids = {entry.facts.get("officer", "") for entry in casework_entries}
+        substitutes = [substitute for substitute in self.substitutes if substitute.held.in_place_of in officer_ids]
+        for account_id in {*officer_ids, *(substitute.account_id for substitute in substitutes)}:
+            for absence in self.absences_by_account_id.get(account_id, ()):
+                yield absence.tag, absence.begins_at
+                yield ABSENCE_ENDED_TAG if absence.tag == ABSENCE_TAG else absence.tag, absence.ends_at
+        for substitute in substitutes:
+            yield ABSENCE_TAG, substitute.held.valid_from
+            if substitute.held.valid_to:  # also before the officer is back, if the substitute leaves
+                yield TASKS_CHANGED_TAG, substitute.held.valid_to
 
 
 def _end_part(wait: Wait, change: Entry) -> Wait:

@@ -1,9 +1,9 @@
 """Reads who held the tasks of cases: their officers and substitutes, merged units, and the leaders of blocs."""
 
 from collections import defaultdict
-from collections.abc import Collection, Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from dataclasses import replace
-from datetime import date, datetime
+from datetime import datetime
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session
@@ -14,7 +14,6 @@ from suyton.adapters.persistence.organisation.unit_histories import read_ended_u
 from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.persistence.tables.cases import CaseSnapshotRow, RoundRow
 from suyton.adapters.persistence.tables.organisation import AppointmentRow
-from suyton.domain.accounts.procedure import ABSENCE_TAG
 from suyton.domain.accounts.state import Substitute, account_chain_id
 from suyton.domain.audit import Entry
 from suyton.domain.case_references import parse_chain
@@ -23,7 +22,7 @@ from suyton.domain.roles_and_permissions import Appointment, Role, build_bloc_ye
 from suyton.domain.round.member_changes import describe_bloc_year
 from suyton.domain.round.procedure import MEMBERS_CHANGED
 from suyton.domain.round.state import BlocRound, build_round_id
-from suyton.domain.units.derived_roles import local_midnight_in_utc
+from suyton.domain.waits.absences import list_absences
 from suyton.domain.waits.derivation import Wait
 from suyton.domain.waits.handovers import Handovers, Leadership, add_departures
 from suyton.domain.working_days import to_local_date
@@ -38,12 +37,19 @@ def read_handovers(session: Session, waits: Iterable[Wait], officer_chains: Iter
     substitutes = []
     for row in _read_officer_appointments(session, entries_by_chain):
         appointment = from_row(row, Appointment)
-        if appointment.role is Role.STANDING_OFFICER:
-            appointments_by_account_id[row.account_id].append(appointment)
+        appointments_by_account_id[row.account_id].append(appointment)
         if appointment.in_place_of:
             substitutes.append(Substitute(row.account_id, appointment))
-    if substitutes:
-        substitutes += list(_read_days_before_absences_were_entered(session, substitutes))
+
+    officer_ids = {entry.facts.get("officer", "") for entries in entries_by_chain.values() for entry in entries}
+    account_chains = [
+        account_chain_id(account_id)
+        for account_id in {*officer_ids, *(substitute.account_id for substitute in substitutes)}
+    ]
+    absences_by_account_id = {
+        parse_chain(chain).id: list(list_absences(entries))
+        for chain, entries in read_wait_entries(session, account_chains, until=None).items()
+    }
 
     casework_by_chain = {
         chains_by_casework_chain[chain]: list(add_departures(entries, appointments_by_account_id, now))
@@ -51,36 +57,13 @@ def read_handovers(session: Session, waits: Iterable[Wait], officer_chains: Iter
     }
     leader_scope_ids = {wait.task.scope_id for wait in waits if wait.task and wait.task.role is Role.BLOC_LEADER}
     leaderships = _map_leaderships(session, leader_scope_ids) if leader_scope_ids else {}
-    return Handovers(casework_by_chain, substitutes, read_ended_units(session), leaderships)
+    return Handovers(casework_by_chain, absences_by_account_id, substitutes, read_ended_units(session), leaderships)
 
 
 def _read_officer_appointments(session: Session, casework: Mapping[str, list[Entry]]) -> Iterable[AppointmentRow]:
     if not any(casework.values()):
         return ()
-    return session.scalars(
-        select(AppointmentRow).where(
-            (AppointmentRow.role == Role.STANDING_OFFICER) | (AppointmentRow.in_place_of != "")
-        )
-    )
-
-
-def _read_days_before_absences_were_entered(
-    session: Session, substitutes: Iterable[Substitute]
-) -> Iterator[Substitute]:
-    """Read the days that absences had already lasted when they were entered. No substitute's role is backdated."""
-    duties = {
-        (account_chain_id(substitute.held.in_place_of), substitute.held.valid_from): substitute.held
-        for substitute in substitutes
-    }
-    query = select(EntryRow.chain, EntryRow.at, EntryRow.facts["begins_on"].as_string()).where(
-        EntryRow.tag == ABSENCE_TAG
-    )
-    for chain, entered_at, first_day in session.execute(
-        query.where(EntryRow.chain.in_({chain for chain, _ in duties}))
-    ):
-        began_on = date.fromisoformat(first_day)
-        if began_on < to_local_date(entered_at) and (duty := duties.get((chain, entered_at))):
-            yield Substitute("", replace(duty, valid_from=local_midnight_in_utc(began_on), valid_to=entered_at))
+    return session.scalars(select(AppointmentRow).filter_by(role=Role.STANDING_OFFICER))
 
 
 def _map_leaderships(session: Session, scope_ids: Collection[str]) -> dict[str, list[Leadership]]:

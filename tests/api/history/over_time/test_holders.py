@@ -5,7 +5,7 @@ from datetime import date, timedelta
 
 import pytest
 
-from suyton.domain.accounts.requests import EnterAbsence
+from suyton.domain.accounts.requests import DismissPerson, EndAbsence, EnterAbsence
 from suyton.domain.decision.requests import SendBack
 from suyton.domain.nomination import requests
 from suyton.domain.nomination.incidents.holds import HoldCause, HoldConclusion
@@ -28,10 +28,15 @@ from tests.support.timed_office import OFFICE, UNIT, YEAR, build_time
 pytestmark = pytest.mark.slow
 
 
-def record_absence(office, login, substitute, first_day, last_day):
-    request = EnterAbsence(office.actor("quan-tri"), substitute, first_day, last_day, "Điều trị tại bệnh viện")
+def change_account(office, login, request):
     people = office.database.people
-    people.apply_request(people.get_person(login), request, "absence", office.now, office.rulebook)
+    people.apply_request(people.get_person(login), request, type(request).__name__, office.now, office.rulebook)
+
+
+def record_absence(office, login, substitute, first_day, last_day):
+    change_account(
+        office, login, EnterAbsence(office.actor("quan-tri"), substitute, first_day, last_day, "Điều trị tại bệnh viện")
+    )
 
 
 def assign(office, case, login):
@@ -67,6 +72,11 @@ async def test_a_merger_passes_a_returned_dossier_to_the_successor(office, audit
     assert pick([*exception["late_tasks"], *exception["awaited"]], "scope_id") == [("so-van-hoa",)] * 2
     page = await open_as(client, "kiem-toan", f"/exceptions?award_year={YEAR}&kind=late")
     assert "Du lịch đã để quá hạn" in page.words  # the successor "missed it"
+
+    office.move_to(3, 2)
+    office.record_request(case, requests.Withdraw(office.actor("so-van-hoa"), "Thôi"))
+    page = await open_as(client, "kiem-toan", "/history?tag=process:deadline:missed")
+    assert re.search("Hết hạn mà chưa[^:]*: [^:]*Du lịch", page.words)  # "Deadline passed"
 
 
 async def test_a_merged_unit_is_not_late_with_its_score(office, auditor):
@@ -110,6 +120,30 @@ async def test_a_substitute_who_is_absent_too_is_not_late(office, auditor):
     record_absence(office, OFFICE, "van-thu", date(YEAR, 1, 8), date(YEAR, 2, 20))
     record_absence(office, "van-thu", "thu-ky", date(YEAR, 1, 26), date(YEAR, 2, 3))
     assert pick(await auditor.read_list("/waits", case=case.chain, late=True), "account_id") == [(None,)]
+
+
+@pytest.mark.parametrize(
+    ("login", "request_class", "late_holder"), [("so-van-hoa", DismissPerson, None), (OFFICE, EndAbsence, OFFICE)]
+)
+async def test_an_absence_ends_with_a_return_but_not_when_the_substitute_leaves(
+    office, auditor, login, request_class, late_holder
+):
+    case = office.propose()
+    assign(office, case, OFFICE)
+    record_absence(office, OFFICE, "so-van-hoa", date(YEAR, 1, 8), date(YEAR, 2, 20))
+    office.move_to(1, 20)
+    change_account(office, login, request_class(office.actor("quan-tri"), "Theo quyết định"))
+    assert pick(await auditor.read_list("/waits", case=case.chain, late=True), "account_id") == [(late_holder,)]
+
+
+async def test_an_officer_whose_last_day_is_entered_late_is_not_late_after_it(office, auditor):
+    case = office.propose()
+    office.database.accounts.add_appointment(REVIEWER, Appointment(Role.STANDING_OFFICER, OFFICE, build_time(1, 1)))
+    assign(office, case, REVIEWER)
+    office.move_to(2, 4)
+    change_account(office, REVIEWER, DismissPerson(office.actor("quan-tri"), "Nghỉ hưu", date(YEAR, 1, 20)))
+    waits = await auditor.read_list("/waits", case=case.chain)
+    assert pick(waits, "account_id", "late") == [(REVIEWER, False), (None, True)]
 
 
 async def test_a_day_of_receipt_during_a_hold_makes_the_first_wait_late(office, auditor):
