@@ -193,7 +193,7 @@ def test_each_restart_of_the_signing_limit_extends_the_time_allowed(registrar):
     registrar.sign_and_issue(clear(registrar, clear(registrar, draft, FIRST_REVIEWER), SECOND_REVIEWER))
     registrar.record_system_acts(case, NominationAct.AWARD)
 
-    timeliness = database.case_queries.measure_timeliness(2023, EVERYTHING, lambda _: rulebook)
+    timeliness = database.case_queries.measure_timeliness(2023, EVERYTHING, lambda _: rulebook, registrar.now)
     (signing,) = [stage for stage in timeliness.kinds[0].stages if stage.stage is NominationStage.IN_SIGNING]
     usual_limit = find_max_time_at_stage(NominationStage.IN_SIGNING, rulebook).value
     assert signing.limits == (usual_limit, usual_limit + 4 * rulebook.signing_limit_working_days.value)
