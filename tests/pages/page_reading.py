@@ -1,9 +1,11 @@
 """Pages as tests read them: title, headings, links, and forms, which can be sent."""
 
+import csv
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from html.parser import HTMLParser
+from io import StringIO
 from typing import Any
 
 import httpx
@@ -255,3 +257,7 @@ class _Reader(HTMLParser):
         self.texts.append(data)
         if "form" in self.open_tags:
             self.page.forms[-1].text += data
+
+
+def read_csv(response):
+    return list(csv.DictReader(StringIO(response.content.decode("utf-8-sig"))))

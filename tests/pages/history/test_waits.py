@@ -3,11 +3,10 @@
 The tests start from the cases of tests/seed-data.md, whose acts were all done five days ago.
 """
 
-import csv
 import re
 from dataclasses import fields, replace
 from datetime import datetime, timedelta
-from io import BytesIO, StringIO
+from io import BytesIO
 
 import pytest
 from openpyxl import load_workbook
@@ -25,7 +24,7 @@ from tests.api.callers import sign_in_client
 from tests.factories.blanks import MERIT
 from tests.factories.populated import AWARDED
 from tests.factories.registrar import PAPER
-from tests.pages.page_reading import read_page
+from tests.pages.page_reading import read_csv, read_page
 from tests.pages.signing_in import sign_in
 from tests.support.in_process import build_app, open_http_client
 from tests.support.papers.paper_sources import rendered_papers
@@ -64,10 +63,6 @@ async def read_rows(client, login, url):
 def find_row(rows, step):
     (row,) = [row for row in rows if row[0].startswith(step)]
     return row
-
-
-def read_csv(response):
-    return list(csv.DictReader(StringIO(response.content.decode("utf-8-sig"))))
 
 
 def pass_appraisal_days_later(registrar, days):

@@ -14,7 +14,7 @@ from suyton.domain.roles_and_permissions import SYSTEM_ACTOR, Appointment, Role
 from suyton.domain.round.requests import ChangeMembers
 from suyton.domain.units.organisation import UnitEnding
 from tests.api.callers import sign_in_client
-from tests.api.history.over_time.helpers import (
+from tests.api.history.over_time.timed_acts import (
     APPRAISAL_DUE_AT,
     REVIEWER,
     enter_day_of_receipt,

@@ -21,7 +21,7 @@ from suyton.domain.rules.award_rules import Station
 from suyton.domain.sitting.requests import EnterPaperCount, Postpone
 from tests.api.callers import read_problem, sign_in_client
 from tests.api.history.feed import read_whole_feed
-from tests.api.history.over_time.helpers import (
+from tests.api.history.over_time.timed_acts import (
     APPRAISAL_DUE_AT,
     REVIEWER,
     SIGNATURE_DUE_AT,

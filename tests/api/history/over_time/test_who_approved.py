@@ -11,7 +11,7 @@ from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.sitting.requests import ConfirmPaperCount, EnterPaperCount
 from suyton.domain.sitting.vote_count import tally_paper_votes
 from tests.api.callers import read_problem, sign_in_client
-from tests.api.history.over_time.helpers import (
+from tests.api.history.over_time.timed_acts import (
     REVIEWER,
     convene_for_nine_o_clock,
     enter_paper,
@@ -20,8 +20,7 @@ from tests.api.history.over_time.helpers import (
 )
 from tests.factories.populated import populate
 from tests.factories.registrar import FILE
-from tests.pages.history.test_waits import read_csv
-from tests.pages.page_reading import read_page
+from tests.pages.page_reading import read_csv, read_page
 from tests.pages.signing_in import sign_in
 from tests.support.timed_office import OFFICE, YEAR, build_time
 
