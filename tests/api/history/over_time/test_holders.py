@@ -8,6 +8,7 @@ import pytest
 from suyton.domain.accounts.requests import DismissPerson, EndAbsence, EnterAbsence
 from suyton.domain.decision.requests import SendBack
 from suyton.domain.nomination import requests
+from suyton.domain.nomination.acts_from_other_cases import record_agency_silence
 from suyton.domain.nomination.incidents.holds import HoldCause, HoldConclusion
 from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.roles_and_permissions import SYSTEM_ACTOR, Appointment, Role
@@ -158,8 +159,14 @@ async def test_a_silent_agency_is_late_alone(office, auditor):
     case = office.record_request(
         office.propose(), requests.Consult(office.actor(OFFICE), "bao-hiem", "Nợ?", "Bảo hiểm")
     )
-    waits = await auditor.read_list("/waits", case=case.chain, late=True)
-    assert pick(waits, "act") == [("pass_appraisal",), ("answer_consultation",)]
+    (consultation,) = case.consultations
+    office.now = consultation.due_at + timedelta(minutes=1)
+    office.record_and_reload(
+        record_agency_silence(case, consultation.id, office.rulebook, office.build_act(SYSTEM_ACTOR, "Quá hạn"))
+    )
+
+    waits = await auditor.read_list("/waits", case=case.chain)
+    assert pick(waits[1:], "act", "late") == [("answer_consultation", True), ("close_consultation", None)]
 
 
 async def test_a_hand_over_counts_from_the_leavers_last_day(office, auditor):
